@@ -81,10 +81,7 @@ export const documented: Readonly<Record<string, Readonly<Record<string, string>
   saga: { SagaOptions: '`defineSaga`' },
   host: { HostOptions: '`createHost`', HostedPart: '`parts`', HealthHandlerOptions: '`healthHandler`' },
   opentelemetry: { OpenTelemetryOptions: '`openTelemetry`' },
-  operations: {
-    OperationsOptions: '`createOperations`',
-    ServiceOperationsOptions: '`createServiceOperations`',
-  },
+  operations: { OperationsOptions: '`createOperations`' },
   console: { ConsoleOptions: '`createConsole`', ServeOptions: '`serveConsole`' },
   redrive: {
     RedriveOptions: '`createRedrive`',

@@ -1,10 +1,10 @@
-import type { ServiceOperations } from '@litebus/operations'
+import type { Operations } from '@litebus/operations'
 import type { Journal } from './journal.ts'
 import { partitionOf, type Whole } from './partitions.ts'
 
 /** Erases an ordering key or a tenant. Unlike after a purge, its requests are still repeated, and must have no effect. */
 export async function erase(
-  operations: ServiceOperations,
+  operations: Operations,
   { inbox, outbox, readJob }: Whole,
   journal: Journal,
   index: number,

@@ -1,7 +1,7 @@
 /* What an operator does to a service, and what the operations API tells them. */
 import type { BusStorage } from '@litebus/bus'
 import { isLiteBusError, silentLogger } from '@litebus/core'
-import { createReruns, createServiceOperations, type Action } from '@litebus/operations'
+import { createOperations, type Action } from '@litebus/operations'
 import { erase } from './erasure.ts'
 import type { OperatorAction } from './history.ts'
 import { permanentCodes, rawRollbackCode, type Journal } from './journal.ts'
@@ -14,6 +14,7 @@ import { loanGroups } from './loans/saga.ts'
 import { sagaGroups } from './sagas.ts'
 import { tripGroup } from './trips/handlers.ts'
 import { errandGroup } from './workers/errands.ts'
+import { rerunsOf } from '../operations/one-action.ts'
 
 /** Their dead letters stay. */
 export const unattendedGroups: readonly (string | undefined)[] = [...loanGroups, errandGroup]
@@ -35,7 +36,7 @@ export function createOperator(
     principal: 'on-call',
     credentials: { application: ['app'] },
   }
-  const operations = createServiceOperations(options)
+  const operations = createOperations(options)
   const unfinished = async () =>
     (await storage.inbox.query({ states, limit: 1000 })).records.filter(
       ({ message }) => ![...sagaGroups, tripGroup, ...unattendedGroups].includes(message.group),
@@ -97,7 +98,7 @@ export function createOperator(
 
   return {
     operations,
-    reruns: createReruns(options),
+    reruns: rerunsOf(options),
     attempt,
 
     /** `orphan` is a handler that was rolled back. */

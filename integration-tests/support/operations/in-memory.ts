@@ -1,7 +1,7 @@
 import { createBus, type BusOptions } from '@litebus/bus'
 import { manualClock } from '@litebus/conformance'
 import { defineHandler, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { job } from './installation.ts'
 
@@ -21,7 +21,7 @@ export async function inMemory(options: Partial<BusOptions<unknown>> = {}) {
     ...options,
   })
   await bus.start()
-  const operations = createServiceOperations({ storage: bus.storage, clock })
+  const operations = createOperations({ storage: bus.storage, clock })
   return {
     bus,
     clock,

@@ -1,9 +1,10 @@
 import type { BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { silentLogger } from '@litebus/core'
-import { createReruns, createServiceOperations, type RerunRequest } from '@litebus/operations'
+import { createOperations, type RerunRequest } from '@litebus/operations'
 import { testStorage } from '../storages/tested-storages.ts'
 import { by } from './in-memory.ts'
+import { rerunsOf } from './one-action.ts'
 
 /** A test bus with the tools of its operator. */
 export async function operatedBus(
@@ -22,12 +23,12 @@ export async function operatedBus(
     logger: silentLogger,
     ...(given.encryption && { encryption: given.encryption }),
   }
-  const reruns = createReruns(options)
+  const reruns = rerunsOf(options)
   return {
     ...bus,
     options,
     reruns,
-    operations: createServiceOperations(options),
+    operations: createOperations(options),
     /** A test bus is not listed. This lists an instance with its handlers. */
     async announce() {
       const handles = given.handlers?.map(({ contract }) => contract.name) ?? []

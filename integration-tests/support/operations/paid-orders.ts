@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { eventually } from '../services/index.ts'
 import { testDatabase, type DatabaseKind } from '../storages/test-database.ts'
 import { startPaymentProvider } from './payment-provider.ts'
@@ -118,7 +118,7 @@ export async function openPaidOrders(kind: DatabaseKind) {
   )
   scope.defer(world.packing.resolve)
   await bus.start()
-  const operations = createServiceOperations({ storage: database.openTables() })
+  const operations = createOperations({ storage: database.openTables() })
   const ids = new Map<Order, string>()
   const idOf = (order: Order) => String(ids.get(order))
 

@@ -1,14 +1,9 @@
 /* Every call of a bus and of an operator that confirms a change, each with a target of its own. */
 import { defineWorkflow, scheduleRecurring, sendSignal, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
-import {
-  createReruns,
-  createServiceOperations,
-  type Action,
-  type OperationsStorage,
-} from '@litebus/operations'
-import { createSignals, createStepReruns } from '@litebus/operations/internal'
+import { createOperations, type Action, type OperationsStorage } from '@litebus/operations'
 import { until } from '../services/index.ts'
+import { rerunsOf, signalsOf } from './one-action.ts'
 
 export const payout = defineJob<string>({ name: 'payout', version: 1 })
 const order = defineJob<string>({ name: 'order', version: 1 })
@@ -49,7 +44,7 @@ const optionsOf = ({ bus }: Caller) => ({
   contracts: [payout, approval],
   logger,
 })
-const operationsOf = (caller: Caller) => createServiceOperations(optionsOf(caller))
+const operationsOf = (caller: Caller) => createOperations(optionsOf(caller))
 const plainOptionsOf = (caller: Caller) => {
   const { storage, credentials } = optionsOf(caller)
   return { storage, credentials, logger }
@@ -116,7 +111,7 @@ const ofBus: Record<string, Arrange> = {
 }
 
 const act = (caller: Caller, action: Action) => orGone(operationsOf(caller).act(action, by))
-const actions: Record<Action['action'], Arrange> = {
+const actions: Record<Exclude<Action['action'], 'rerun' | 'signal' | 'send'>, Arrange> = {
   runNow: on(delayed, (caller, id) => act(caller, { action: 'runNow', ids: [id] })),
   cancel: on(delayed, (caller, id) => act(caller, { action: 'cancel', ids: [id] })),
   skip: on(deadLetter, (caller, id) => act(caller, { action: 'skip', ids: [id] })),
@@ -161,13 +156,13 @@ const ofOperator: Record<string, Arrange> = {
   'redrive of dead letters': redrive('execute'),
   'purge of dead letters': redrive('purge'),
   rerun: on(ended, (caller, id) =>
-    createReruns(plainOptionsOf(caller)).act({ ids: [id], sends: [], overtaken: true }, by),
+    rerunsOf(plainOptionsOf(caller)).act({ ids: [id], sends: [], overtaken: true }, by),
   ),
   'rerun from a step': on(ended, (caller, id) =>
-    createStepReruns(plainOptionsOf(caller)).act({ ids: [id], fromStep: 'reserve' }, by),
+    rerunsOf(plainOptionsOf(caller)).act({ ids: [id], fromStep: 'reserve' }, by),
   ),
   "operator's signal": on(waiting, (caller, id) =>
-    createSignals(optionsOf(caller)).act({ id, signal: 'approval', body: '"yes"' }, by),
+    signalsOf(optionsOf(caller)).act({ id, signal: 'approval', body: '"yes"' }, by),
   ),
   'requeue of the store': on(deadLetter, ({ bus }, id) => bus.storage.inbox.requeue({ ids: [id] })),
   'purge of the store': on(deadLetter, ({ bus }, id) => bus.storage.inbox.purge({ ids: [id] })),

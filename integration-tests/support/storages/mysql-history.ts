@@ -1,5 +1,5 @@
 /* A long history of finished messages on MySQL, and the rows that the server reads for the questions of an operator. */
-import { createServiceOperations, type MessageSelection } from '@litebus/operations'
+import { createOperations, type MessageSelection } from '@litebus/operations'
 import { followMessage } from '@litebus/operations/internal'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { queryMysql } from '../services/mysql/query-mysql.ts'
@@ -57,7 +57,7 @@ export interface Cost {
 export async function measureHistory(url: string, count: number): Promise<Record<string, Cost>> {
   const start = await fillHistory(url, count)
   await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
-  const operations = createServiceOperations({ storage })
+  const operations = createOperations({ storage })
   // A running bus does this every minute.
   await queryMysql(url, 'DELETE FROM litebus_cell; DELETE FROM litebus_history')
   while (await storage.operations.work.record('inbox'));

@@ -9,7 +9,7 @@ import {
   reject,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations, type Action } from '@litebus/operations'
+import { createOperations, type Action } from '@litebus/operations'
 import { testStorage, type StorageKind } from './tested-storages.ts'
 
 export type Options = Omit<BusOptions<unknown>, 'storage'>
@@ -53,7 +53,7 @@ export async function open(
   ]
   const bus = scope.use(await createTestBus({ ...data.forTestBus(), handlers, logger, ...options }))
   const { storage } = bus
-  const operations = createServiceOperations({
+  const operations = createOperations({
     storage,
     logger,
     principal: 'on-call',

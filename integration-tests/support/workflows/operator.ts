@@ -1,16 +1,16 @@
 import { silentLogger as logger } from '@litebus/core'
-import { createReruns, createServiceOperations, type OperationsOptions } from '@litebus/operations'
-import { createStepReruns } from '@litebus/operations/internal'
+import { createOperations, type OperationsOptions } from '@litebus/operations'
 import type { RedrivePace, RedriveRequest } from '@litebus/redrive'
+import { rerunsOf } from '../operations/one-action.ts'
 
 /** The tools of an operator who passes the redrive guard. */
 export function operatorOf(storage: OperationsOptions['storage'], more: Partial<OperationsOptions> = {}) {
   const options = { storage, logger, principal: 'on-call', credentials: { application: ['app'] }, ...more }
-  const operations = createServiceOperations(options)
+  const operations = createOperations(options)
   return {
     operations,
-    reruns: createReruns(options),
-    stepReruns: createStepReruns(options),
+    reruns: rerunsOf(options),
+    stepReruns: rerunsOf(options),
     redrive: async (
       request: RedriveRequest,
       pace: RedrivePace = { stages: [], watchMs: 0, maxFailures: 1000 },

@@ -1,4 +1,4 @@
-import type { SendsOptions } from '@litebus/operations'
+import type { OperationsOptions } from '@litebus/operations'
 import { internalsOf } from '@litebus/processing/internal'
 import { divertOutput } from './divert-output.ts'
 import { withIdleBus } from './load-bus.ts'
@@ -6,7 +6,7 @@ import { withIdleBus } from './load-bus.ts'
 /** Calls `work` with the idle bus of `--bus` and its encryption, or with neither. What the module prints as it loads goes to standard error. */
 export async function withSendingBus<T>(
   path: string | undefined,
-  work: (options: Pick<SendsOptions, 'bus' | 'encryption'>) => Promise<T>,
+  work: (options: Pick<OperationsOptions, 'bus' | 'encryption'>) => Promise<T>,
 ): Promise<T> {
   if (path === undefined) return work({})
   const output = divertOutput()

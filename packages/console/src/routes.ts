@@ -58,8 +58,8 @@ interface ActionRoute {
 const previewed = actionNames.filter((name) => name !== 'correct')
 
 /** Whether this console has a route that is in the lists below. */
-export function exists(name: string, { sends }: Visit): boolean {
-  return name !== 'send' || sends !== undefined
+export function exists(name: string, { allowSend }: Visit): boolean {
+  return name !== 'send' || allowSend
 }
 
 /** GET routes by the `page` parameter. None of them changes anything. */

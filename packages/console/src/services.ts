@@ -1,26 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
-import {
-  createReruns,
-  type Reruns,
-  createSends,
-  type Sends,
-  createServiceOperations,
-  type Finding,
-  type Operations,
-  type ServiceOperations,
-  type LimitOperations,
-  type RecoveryOperations,
-} from '@litebus/operations'
-import {
-  createListQueries,
-  type ListQueries,
-  createStepReruns,
-  type StepReruns,
-  createSignals,
-  type BulkSignals,
-  createStepQueries,
-  type StepQueries,
-} from '@litebus/operations/internal'
+import { createOperations, type Finding, type Operations } from '@litebus/operations'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import { isPartitioned, watched, type WatchedPartitions } from './partitions.ts'
@@ -32,18 +11,10 @@ import type { Access, ConsoleService } from './types.ts'
 export interface Service {
   /** Only the single service of a console can be without a name. */
   readonly name: string | undefined
-  readonly operations: ServiceOperations & LimitOperations & RecoveryOperations
-  readonly reruns: Reruns
-  readonly stepReruns: StepReruns
-  readonly signals: BulkSignals
-  /** The same without contracts, to preview a signal whose payload has not been entered yet. */
-  readonly uncheckedSignals: Pick<BulkSignals, 'preview'>
+  readonly operations: Operations
   /** The latest version of a contract, if the console has it. */
   readonly versionOf: (contract: string) => number | undefined
-  /** Only with the option `allowSend`. */
-  readonly sends: Sends | undefined
-  readonly steps: StepQueries
-  readonly lists: ListQueries
+  readonly allowSend: boolean
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
   readonly checked: Map<Operations, { readonly at: number; readonly findings: Promise<readonly Finding[]> }>
@@ -53,10 +24,7 @@ export interface Service {
 
 /** A service, with its operations for users who may not read payloads. */
 interface OpenService extends Service {
-  readonly withoutErrorTexts: Pick<
-    Service,
-    'operations' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
-  >
+  readonly withoutErrorTexts: Operations
 }
 
 /** @throws OptionsError naming every fault. */
@@ -67,34 +35,19 @@ export function openService(
   allowSend: boolean,
 ): OpenService {
   const view = isPartitioned(given) ? watched(given.storage) : undefined
-  const { contracts = [], bus, ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
-  const open = (
-    hideErrorTexts: boolean,
-  ): Pick<
-    Service,
-    'operations' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
-  > => {
-    return {
-      operations: createServiceOperations({ ...options, hideErrorTexts, contracts }),
-      signals: createSignals({ ...options, hideErrorTexts, contracts }),
-      uncheckedSignals: createSignals({ ...options, hideErrorTexts }),
-      steps: createStepQueries({ ...options, hideErrorTexts }),
-      lists: createListQueries({ ...options, hideErrorTexts }),
-      stepReruns: createStepReruns({ ...options, hideErrorTexts }),
-      reruns: createReruns({ ...options, hideErrorTexts }),
-    }
-  }
-  const withoutErrorTexts = open(true)
+  const options = { ...given, ...shared, ...(view && { storage: view.storage }) }
+  const { contracts = [] } = options
+  const withoutErrorTexts = createOperations({ ...options, hideErrorTexts: true })
   // All users can follow a redrive.
-  const runs = createRuns({ deadLetters: withoutErrorTexts.operations.deadLetters, ...shared })
+  const runs = createRuns({ deadLetters: withoutErrorTexts.deadLetters, ...shared })
   return {
     name,
-    ...open(false),
+    operations: createOperations(options),
     withoutErrorTexts,
     versionOf: (contract) =>
       Math.max(0, ...contracts.filter((one) => one.name === contract).map(({ version }) => version)) ||
       undefined,
-    sends: allowSend ? createSends({ ...options, contracts, bus }) : undefined,
+    allowSend,
     partitions: view?.partitions,
     checked: new Map(),
     runs,
@@ -115,7 +68,7 @@ export function chooseService(
   const services = all.flatMap(({ withoutErrorTexts, ...one }) => {
     const { permissions } = accessTo(user, one.name)
     if (!permissions.includes('view')) return []
-    return permissions.includes('payloads') ? one : { ...one, ...withoutErrorTexts }
+    return permissions.includes('payloads') ? one : { ...one, operations: withoutErrorTexts }
   })
   const named = all[0]?.name === undefined ? null : new URL(url).searchParams.get('service')
   // The target of a change must not depend on who makes it.

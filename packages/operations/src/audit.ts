@@ -1,11 +1,17 @@
-import type { Listed, ListRange, RedriveAudit, RedriveSummary } from '@litebus/core/adapter'
+import type { Listed, ListRange, RedriveAudit, RedriveSummary, ActionRecord } from '@litebus/core/adapter'
 import type { Approval, RedrivePlan } from '@litebus/redrive'
 import type { Context } from './options.ts'
-import type { List } from './pages.ts'
+import { type List, readPage } from './pages.ts'
 import type { ReplayEntry } from './replay/types.ts'
 import { sendOf } from './sends/audit.ts'
-import type { AuditEntry } from './types.ts'
+import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { subjectOf } from './subject.ts'
+import { nameOfEntry } from './action-name.ts'
+import { alarmList, type AlarmEntry } from './alarms.ts'
+import { readRequest } from './arguments.ts'
+import { limitList, type LimitEntry } from './limits.ts'
+import type { Operations } from './operations-type.ts'
+import { matches, type AuditCriteria } from './selection/criteria.ts'
 
 /** The records of a redrive have no field for its filter, so that follows their reason. */
 const selectionMark = '\nSelection: '
@@ -33,8 +39,44 @@ export function splitReason(stored: string): Pick<AuditEntry, 'reason' | 'subjec
     : { reason: stored.slice(0, at), subject: stored.slice(at + selectionMark.length) }
 }
 
+type Audited = AuditEntry | ReplayEntry | ActionRecord
+
+/** Creates the lists of the audit. */
+export function createAudit(context: Context): Pick<Operations, 'audit' | 'auditLog' | 'auditTrail'> {
+  const { work } = context
+  const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
+  const batches: List<ActionRecord> = (range) => work.actions(undefined, range)
+  const actions: List<ActionRecord> = (range) => work.wholeActions(range)
+  return {
+    audit: async (page = {}) =>
+      readPage(auditLists(context), readRequest('page', page), ({ at }) => -at.getTime()),
+    auditLog: (page) => readAudit([...audited, batches], page),
+    auditTrail: (page) =>
+      readAudit<Audited | LimitEntry | AlarmEntry>(
+        [...audited, actions, limitList(context), alarmList(context)],
+        page,
+      ),
+  }
+}
+
+async function readAudit<T extends { readonly at: Date; readonly action: string; readonly actor: string }>(
+  lists: readonly List<T>[],
+  page: PageRequest & AuditCriteria = {},
+): Promise<Page<T>> {
+  const request = readRequest('audit', page)
+  return readPage(
+    lists,
+    request,
+    ({ at }) => -at.getTime(),
+    ({ at, actor, ...entry }) =>
+      [undefined, nameOfEntry(entry)].includes(request.action) &&
+      actor === (request.actor ?? actor) &&
+      matches(request, { at }),
+  )
+}
+
 /** The lists of the audit, newest first: pauses and resumes, and redrives and purges. */
-export function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
+function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
   return [
     async (range) =>
       (await control.history(range)).map(({ item: { state, ...change }, position }) => ({
@@ -74,7 +116,7 @@ async function summarize(
 }
 
 /** The replays, newest first. */
-export function replayList({ store }: Context): List<ReplayEntry> {
+function replayList({ store }: Context): List<ReplayEntry> {
   return async (range) =>
     (await store.replays.list(range)).map(({ item: { id, at, actor, reason, queued }, position }) => ({
       item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },

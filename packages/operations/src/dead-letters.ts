@@ -5,7 +5,7 @@ import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@lite
 import { axes } from './arguments.ts'
 import { withFamilies } from './families/redrive.ts'
 import type { Context } from './options.ts'
-import type { Operations } from './types.ts'
+import type { Operations } from './operations-type.ts'
 import { instanceUsers } from './workers.ts'
 import { withSkips } from './skipped-letters.ts'
 import { withSelection } from './audit.ts'

@@ -3,7 +3,7 @@ import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
 import { portionsOf, stepWaitOf, type Family } from '@litebus/processing/internal'
 import { askFamilies } from './families/family.ts'
 import { isDenial, noteOnOmitted } from './families/notes.ts'
-import type { ServiceContext } from './options.ts'
+import type { Context } from './options.ts'
 import {
   describeUnselected,
   filtersOf,
@@ -29,10 +29,7 @@ function isBeforeItsTime(message: MessageSummary, now: number): boolean {
 }
 
 /** Selects the messages of a `runNow`. A filter alone ends only backoffs. A delay ends by id, or with `why: 'delayed'`. */
-export async function selectEarlyStarts(
-  context: ServiceContext,
-  change: MessageChange,
-): Promise<ChangeFilters> {
+export async function selectEarlyStarts(context: Context, change: MessageChange): Promise<ChangeFilters> {
   const { why, ...criteria }: Selector = change.filter
   const endsDelays = why === 'delayed'
   if (!endsDelays && (criteria.ids !== undefined || (criteria.state ?? 'awaiting') !== 'awaiting'))
@@ -70,7 +67,7 @@ export async function selectEarlyStarts(
 
 /** Counts the delays and backoffs that the changes of a `runNow` would end. `count` is the number of their messages. */
 export async function noteOnEarlyStarts(
-  context: ServiceContext,
+  context: Context,
   changes: readonly MessageChange[],
   count: number,
 ): Promise<string[]> {
@@ -110,7 +107,7 @@ export async function noteOnEarlyStarts(
   ].filter((note) => note !== false)
 }
 
-async function countRetrying({ work }: ServiceContext, changes: readonly MessageChange[]): Promise<number> {
+async function countRetrying({ work }: Context, changes: readonly MessageChange[]): Promise<number> {
   const state = 'retryScheduled'
   let count = 0
   for (const change of changes)

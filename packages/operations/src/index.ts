@@ -31,7 +31,6 @@ export type { OperationsOptions } from './options.ts'
 export type { OperationsStorage, PartitionView, SingleStorage } from './storage.ts'
 export { combinePartitions } from './partitions/combine.ts'
 export type {
-  RecoveryOperations,
   ReplayEntry,
   ReplayOperations,
   ReplayOptions,
@@ -47,7 +46,6 @@ export type {
   GroupStatus,
   MessageDetails,
   MessagePayload,
-  Operations,
   Overview,
   Page,
   PageRequest,
@@ -56,36 +54,24 @@ export type {
   Schedule,
   Workers,
 } from './types.ts'
-export { actionPermissions } from './actions.ts'
+export type { Operations } from './operations-type.ts'
+export { actionPermissions } from './actions/actions.ts'
+export type { Action, ActionApproval, ActionPlan, ActionResult } from './actions/types.ts'
 export type { SagaCriteria, SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
-export { createServiceOperations } from './service-operations.ts'
 export type {
-  Action,
-  ActionApproval,
-  ActionPlan,
-  ActionResult,
   ExplainedMessage,
   GroupOverview,
   HeldKey,
   HistoryRequest,
   MessageSelection,
   ScheduleOverview,
-  ServiceOperations,
-  ServiceOperationsOptions,
 } from './service-types.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
 export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'
 export type { StepSummary } from './types.ts'
-export { createReruns, type RerunRequest, type Reruns } from './reruns.ts'
+export type { RerunRequest } from './reruns.ts'
+export type { PlannedStep, StepRerunRequest } from './step-reruns/types.ts'
+export type { SignalRequest, SignalSelection } from './workflows/signals.ts'
 export type { PayloadMatch } from './selection/search-payloads.ts'
-export { createSends } from './sends/sends.ts'
-export type {
-  ExistingJob,
-  SendableContract,
-  SendPlan,
-  SendRequest,
-  SendResult,
-  Sends,
-  SendsOptions,
-} from './sends/types.ts'
+export type { ExistingJob, SendableContract, SendPlan, SendRequest, SendResult } from './sends/types.ts'

@@ -12,7 +12,7 @@ import {
   type RedriveAudit,
   processWide,
 } from '@litebus/core/adapter'
-import { encryptionRule } from '@litebus/core/internal'
+import { createContractRegistry, encryptionRule } from '@litebus/core/internal'
 import { cipherOf, type Cipher, storageMembers } from '@litebus/processing/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
@@ -25,6 +25,13 @@ import type { OperationsStorage, SingleStorage } from './storage.ts'
 export interface OperationsOptions {
   /** `bus.storage`, or a storage on the service's schema. To redrive, it must not connect as the application's user. */
   readonly storage: OperationsStorage
+  /** Validate the payloads of corrections, signals and new jobs. @defaultValue none: only their JSON syntax is checked */
+  readonly contracts?: readonly MessageContract<unknown>[]
+  /**
+   * The service's bus, or the `MessageBusService` of NestJS. It validates and builds the rows of a new job, which `storage` then
+   * writes. It need not be started. @defaultValue the rows are built from what the running instances report
+   */
+  readonly bus?: { readonly send: unknown } | undefined
   /** Dead-letter queues of brokers, from `brokerPlace`. @defaultValue none */
   readonly places?: readonly DeadLetterPlace[]
   /** The application's users, which may not redrive or purge. @defaultValue the database users of the running buses */
@@ -44,6 +51,7 @@ export interface OperationsOptions {
 /** The options with their defaults, and the required parts of the storage. */
 export interface Context<TStorage extends OperationsStorage = OperationsStorage> extends OperationsOptions {
   readonly storage: TStorage
+  readonly contracts: readonly MessageContract<unknown>[]
   readonly places: readonly DeadLetterPlace[]
   readonly logger: Logger
   readonly clock: Clock
@@ -69,11 +77,6 @@ export interface Partitioned {
   with(change: Partial<Reach>): Context & { readonly partitioned: Partitioned }
 }
 
-/** The same with the contracts of the service. */
-export interface ServiceContext extends Context {
-  readonly contracts: readonly MessageContract<unknown>[]
-}
-
 /** Lists must open during an outage of the key provider. */
 const keyWaitMs = 5000
 
@@ -82,6 +85,8 @@ const shape: OptionShape<OperationsOptions> = {
   storage: {
     members: Object.fromEntries(Object.entries(storageMembers).filter(([name]) => name !== 'instances')),
   },
+  contracts: optional.kind('list?', []),
+  bus: 'any?',
   places: optional.kind('list?', []),
   credentials: { members: ['application'], optional: true },
   principal: 'text?',
@@ -93,13 +98,18 @@ const shape: OptionShape<OperationsOptions> = {
 
 /** @throws OptionsError naming every fault. */
 export function readOptions(given: OperationsOptions): Context {
-  const { options, checks } = resolveOptions<OperationsOptions, 'credentials' | 'principal' | 'encryption'>(
+  const { options, checks } = resolveOptions<
+    OperationsOptions,
+    'bus' | 'credentials' | 'principal' | 'encryption'
+  >(
     'operations',
     given,
     // Reading the ports of a partitioned storage throws.
     { shape: isPartitioned(given) ? { ...shape, storage: { members: ['partitions'] } } : shape },
   )
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
+  // Refuses invalid contracts now, and not during an incident.
+  createContractRegistry(options.contracts)
   const cipher = cipherOf(options.encryption, options.clock, keyWaitMs)
   const { partitions, partitionView } = options.storage
   const contextOf = <TStorage extends OperationsStorage>(ports: TStorage): Context<TStorage> => {

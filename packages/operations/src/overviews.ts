@@ -13,7 +13,7 @@ import {
 } from '@litebus/processing/internal'
 import { axes, readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
-import type { ServiceContext } from './options.ts'
+import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import { factsOf, matches, type Criteria } from './selection/criteria.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
@@ -29,10 +29,7 @@ export async function explain(item: WorkItem, situation: Situation): Promise<Exp
 }
 
 /** Lists the held keys of the inbox, and then those of the outbox. */
-export async function listHeldKeys(
-  context: ServiceContext,
-  given: PageRequest & Criteria,
-): Promise<Page<HeldKey>> {
+export async function listHeldKeys(context: Context, given: PageRequest & Criteria): Promise<Page<HeldKey>> {
   const request = readRequest('heldKeys', given)
   const situation = await readSituation(context)
   const keyOf = async ({ count, ...item }: WorkItem & { readonly count: number }): Promise<HeldKey> =>
@@ -59,7 +56,7 @@ export async function listHeldKeys(
 
 /** Lists every group of which the storage has a trace. */
 export async function listGroups(
-  { work, store, storage, control }: ServiceContext,
+  { work, store, storage, control }: Context,
   axis: Axis,
 ): Promise<readonly GroupOverview[]> {
   const [loads, rates, timings, instances] = await Promise.all([
@@ -122,10 +119,7 @@ export async function listGroups(
 }
 
 /** Lists one page of the schedules. */
-export async function listSchedules(
-  context: ServiceContext,
-  request: PageRequest,
-): Promise<Page<ScheduleOverview>> {
+export async function listSchedules(context: Context, request: PageRequest): Promise<Page<ScheduleOverview>> {
   const range = readRequest('page', request)
   const situation = await readSituation(context)
   const all = situation.schedules

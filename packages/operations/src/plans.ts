@@ -1,6 +1,6 @@
 /* What the plans of all changes have in common. */
 import { InvalidOperationError } from '@litebus/core'
-import type { ActionPlan } from './service-types.ts'
+import type { ActionPlan } from './actions/types.ts'
 
 /** The notes of a plan together with its refusal, if it has one. */
 export function withRefusal(

@@ -10,7 +10,7 @@ import type {
 } from '@litebus/core/adapter'
 import { timerOfSaga } from '@litebus/core/internal'
 import { decryptedSagas } from '@litebus/processing/internal'
-import type { ServiceContext } from './options.ts'
+import type { Context } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './arguments.ts'
 import type { Page, PageRequest } from './types.ts'
@@ -72,12 +72,7 @@ export interface SagaOperations {
 }
 
 /** Creates the queries of sagas.  */
-export function createSagaOperations({
-  storage: { inbox },
-  store,
-  work,
-  cipher,
-}: ServiceContext): SagaOperations {
+export function createSagaOperations({ storage: { inbox }, store, work, cipher }: Context): SagaOperations {
   const read = async (
     selection: SagaSelection,
     sagas: Pick<SagaStore, 'read'> = inbox.sagas,

@@ -1,7 +1,8 @@
 import type { MessageSummary, SearchField } from '@litebus/core/adapter'
 import { errorType } from '@litebus/core/internal'
 import { isStorable, readRequest } from './arguments.ts'
-import type { FindRequest, Operations } from './types.ts'
+import type { FindRequest } from './types.ts'
+import type { Operations } from './operations-type.ts'
 
 /** A stored message on a {@link Trail}. */
 export interface TrailStep {

@@ -2,20 +2,15 @@ import type { StatusCounts } from '@litebus/core'
 import type {
   ActionRecord,
   Axis,
-  BlockedKey,
   ControlChange,
-  Finding,
   LiveInstance,
   MessageSummary,
   PastFailure,
-  PendingTimer,
   RedriveRecord,
   SearchField,
   Timing,
 } from '@litebus/core/adapter'
 import type { WaitReason } from '@litebus/processing/internal'
-import type { Redrive } from '@litebus/redrive'
-import type { Criteria, TimerCriteria } from './selection/criteria.ts'
 
 /** Selects one page of a list. */
 export interface PageRequest {
@@ -268,44 +263,4 @@ export interface PauseRequest {
   readonly actor: string
   /** Why, for the audit. */
   readonly reason: string
-}
-
-/** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
-export interface Operations {
-  /** Counts messages and instances. */
-  overview(): Promise<Overview>
-  /**
-   * The activity of the last `windowMs` (one minute to 24 hours, by default one hour) in 60 intervals, oldest first. It
-   * is computed from the stored messages. If there are too many to read quickly, the window is shortened.
-   */
-  activity(axis: Axis, windowMs?: number): Promise<readonly ActivityPoint[]>
-  /** Finds messages in any state, in inbox and outbox, newest first. */
-  find(text: string, request?: FindRequest): Promise<FoundMessages>
-  /** Explains one message; undefined if it does not exist. */
-  message(axis: Axis, id: string): Promise<MessageDetails | undefined>
-  /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
-  payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
-  /** Lists the blocked ordering keys of inbox and outbox. */
-  blockedKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'why'>): Promise<Page<BlockedKey>>
-  /** Lists the running buses and the handler groups. */
-  workers(): Promise<Workers>
-  /** Lists pending timers, earliest first, optionally those of one business key. */
-  timers(request?: PageRequest & TimerCriteria): Promise<Page<PendingTimer>>
-  /** Lists the schedules. */
-  schedules(): Promise<readonly Schedule[]>
-  /** Lists redrives, purges, pauses and resumes, newest first. */
-  audit(page?: PageRequest): Promise<Page<AuditEntry>>
-  /**
-   * Stops all instances from starting handlers, within a few seconds and across restarts. Running handlers finish, and
-   * messages are still received and published. An unknown group is rejected.
-   */
-  pause(request: PauseRequest): Promise<void>
-  /** Ends the pause of a group, or that of the service. Each pause is ended separately. */
-  resume(request: PauseRequest): Promise<void>
-  /** Checks the installation. A healthy one has no findings. */
-  doctor(): Promise<readonly Finding[]>
-  /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */
-  readonly deadLetters: Redrive
-  /** Why the guard would refuse to change the dead letters of inbox and outbox, with the remedy; otherwise undefined. */
-  redriveRefusal(): Promise<string | undefined>
 }

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core/internal'
 import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createServiceOperations } from '../src/index.ts'
+import { createOperations } from '../src/index.ts'
 
 it('reads only some jobs of a large tenant, and advises cancelling their parent', async () => {
   const memberOf = (id: string, children: readonly string[] = []) =>
@@ -27,7 +27,7 @@ it('reads only some jobs of a large tenant, and advises cancelling their parent'
   }
   const storage = memoryStorage()
   Object.assign(storage.operations.families, families)
-  const plan = await createServiceOperations({ storage }).previewErasure({ tenant: 'acme' })
+  const plan = await createOperations({ storage }).previewErasure({ tenant: 'acme' })
   expect(read.size).toBe(1501)
   expect(plan.workflowsToCancel).toEqual([parent])
   expect(plan.warnings).toContainEqual(expect.stringContaining('at least'))

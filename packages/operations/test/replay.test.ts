@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core/internal'
 import type { Clock } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createServiceOperations } from '../src/index.ts'
+import { createOperations } from '../src/index.ts'
 
 const by = { actor: 'ada', reason: 'lost' }
 const request = { ...by, toAll: true }
@@ -38,7 +38,7 @@ async function arrange(count: number) {
   await storage.outbox.append(ids.map((id) => ({ id, ...event })))
   await relay()
   world.published = []
-  return { world, ids, storage, operations: createServiceOperations({ storage, clock }) }
+  return { world, ids, storage, operations: createOperations({ storage, clock }) }
 }
 
 it('keeps its rate, and leaves an audit entry', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, retry, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { readSaga } from '../src/index.ts'
 import { memoryWorld } from '../../../integration-tests/support/model/worlds.ts'
 import { by } from '../../../integration-tests/support/operations/in-memory.ts'
@@ -10,7 +10,7 @@ import { journalSaga, noted, opened, work } from '../../../integration-tests/sup
 function openService() {
   const world = memoryWorld()
   const { clock } = world
-  const operations = createServiceOperations({ storage: world.open('a'), clock })
+  const operations = createOperations({ storage: world.open('a'), clock })
   async function start(saga = journalSaga()) {
     const bus = createBus({
       storage: world.open('a'),

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually } from '../../../support/services/index.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
@@ -48,7 +48,7 @@ await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
     const orders = await start('orders')
     for (const number of [1, 2, 3]) await orders.bus.publish(contract, number, { orderingKey: 'k' })
     await orders.hasHandled(1, 2, 3)
-    const operations = createServiceOperations({ storage: orders.bus.storage })
+    const operations = createOperations({ storage: orders.bus.storage })
     await eventually(
       async () => {
         const { retained, warnings } = await operations.planReplay({ streams: [stream] })

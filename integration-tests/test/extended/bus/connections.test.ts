@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineTransactionalHandler, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
@@ -86,7 +86,7 @@ it('requests wait on a full server, doctor reports it, and the pool grows when t
     { id: crypto.randomUUID(), sources: [], handles: [], sends: [], findings: [] },
     60_000,
   )
-  expect(JSON.stringify(await createServiceOperations({ storage: bus.storage }).doctor())).toContain(
+  expect(JSON.stringify(await createOperations({ storage: bus.storage }).doctor())).toContain(
     'max_connections',
   )
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, type BusOptions, type StepOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, postpone, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -204,7 +204,7 @@ describe('the rate limits of steps', () => {
     const handlers = [paging(() => ++calls, { rateLimitOf: 'ai' })]
     await using bus = createBus({ storage: memoryStorage(), logger: silentLogger, groups, handlers })
     await bus.start()
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     await operations.setLimits({
       group: 'ai',
       rateLimit: { max: 1000, perMs: 1000 },

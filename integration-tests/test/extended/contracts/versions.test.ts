@@ -8,7 +8,7 @@ import {
   silentLogger,
   type MessageContract,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { storedVersions } from '@litebus/operations/internal'
 import { defineSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -42,7 +42,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
       return bus
     }
     const { storage } = create({ sends: [v1] })
-    const operations = createServiceOperations({ storage })
+    const operations = createOperations({ storage })
     const problems = async () =>
       (await operations.doctor()).map(({ problem }) => problem).filter((text) => / version /.test(text))
     return Object.assign(scope, {

@@ -3,7 +3,7 @@ import { createBus, type BusOptions } from '@litebus/bus'
 import { createConsumer } from '@litebus/consumer'
 import { defineContract, defineHandler, silentLogger as logger, type EncryptionOptions } from '@litebus/core'
 import { defineSaga, readSaga } from '@litebus/saga'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { memoryWorld } from '../../../support/model/worlds.ts'
 import { encryption, keys, secret } from '../../../support/payloads/keys.ts'
@@ -66,7 +66,7 @@ function open(fault?: (typeof faults)[keyof typeof faults]) {
           logger,
         }),
       ),
-    operations: createServiceOperations({ storage: world.open('b'), clock, encryption }),
+    operations: createOperations({ storage: world.open('b'), clock, encryption }),
     put(messageId: string, body: string, version = '1') {
       const headers = { 'litebus-contract-name': 'job', 'litebus-contract-version': version }
       broker.put('job', { messageId, headers, body: Buffer.from(body) })
@@ -241,7 +241,7 @@ it('a contract with clearOnBroker is encrypted only at rest', async () => {
   })
   expect(system.handled).toEqual([`${secret} 1`])
   for (const { storage } of [sender, receiver])
-    expect(await createServiceOperations({ storage }).encryptionKeys()).toMatchObject([{ keyId: 'k1' }])
+    expect(await createOperations({ storage }).encryptionKeys()).toMatchObject([{ keyId: 'k1' }])
 })
 
 it('a consumer decrypts, waits for a key, and dead-letters altered and clear messages as they are', async () => {

@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineHandler, defineJob, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { openSession } from '../../../../packages/storage-mysql/test/sessions.ts'
 import { until } from '../../../support/services/eventually.ts'
@@ -102,7 +102,7 @@ await describeMysql('a lock of another session', (server) => {
     await until(() => rollbacks >= before + 2)
     await other.query('ROLLBACK')
     expect(await bus.jobOf(job, id).wait({ timeoutMs: 60_000 })).toMatchObject({ state: 'failed' })
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     expect((await operations.messages({ state: 'parked', step: 'charge' })).items).toMatchObject([
       { message: { id } },
     ])

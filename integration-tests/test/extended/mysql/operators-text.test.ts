@@ -2,8 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
-import { createServiceOperations } from '@litebus/operations'
-import { createStepQueries } from '@litebus/operations/internal'
+import { createOperations } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
@@ -65,7 +64,7 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
         )
         await using storage = mysqlStorage({ connection: { uri: node.url.replace(/mysql$/, name), charset } })
         await storage.schema.migrate()
-        const operations = createServiceOperations({ storage, credentials: { application: ['another'] } })
+        const operations = createOperations({ storage, credentials: { application: ['another'] } })
         const own = messageOf(text)
         const { id } = own
         const lease = { owner: text, limit: 10, leaseMs: 600_000, maxAttempts: 9 }
@@ -73,7 +72,7 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
         const { envelopes } = await storage.inbox.lease(lease)
         for (const one of envelopes.filter(({ message }) => message.id === id))
           await storage.inbox.steps.setCurrent(one.lease, { name: text, activity: 'running' })
-        expect(await createStepQueries({ storage }).counts()).toEqual([{ name: text, count: 1 }])
+        expect(await createOperations({ storage }).counts('step')).toEqual([{ name: text, count: 1 }])
         expect((await operations.messages({ step: text })).items).toMatchObject([{ message: { id } }])
         await storage.inbox.settle(
           envelopes.map(({ lease: one, message }) => ({

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 
@@ -29,7 +29,7 @@ await describeMysql('a replay', (server) => {
     const handlers = [handlerOf('mail'), handlerOf('search', got)]
     await using bus = createBus({ storage: open(), handlers, logger })
     await bus.start()
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     let id = ''
     const sending = bus.transaction(async (transaction) => {
       await bus.publish(moved, 'new', { orderingKey: 'k', transaction })
@@ -77,7 +77,7 @@ await describeMysql('a replay', (server) => {
     await storage.outbox.append(history)
     while (published.length < history.length) await relay()
     published.length = 0
-    const operations = createServiceOperations({ storage })
+    const operations = createOperations({ storage })
     const filter = { newestOnly: [['moved']] }
     expect(await operations.planReplay(filter)).toMatchObject({
       retained: { count: 201 },

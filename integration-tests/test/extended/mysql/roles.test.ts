@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { createAccount } from '../../../../packages/storage-mysql/test/accounts.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
@@ -29,7 +29,7 @@ await describeMysql('the users of the manual', (server) => {
         .replaceAll(' shop.', ` ${new URL(url).pathname.slice(1)}.`)
       await queryMysql(database.url, sql)
       const storage = scope.use(mysqlStorage({ connection: url, isolation: 'read committed' }))
-      return { url, storage, operations: createServiceOperations({ storage }) }
+      return { url, storage, operations: createOperations({ storage }) }
     }
     const [migration, application] = [await logInAs('migration'), await logInAs('application')]
     const [operator, reader] = [await logInAs('operator'), await logInAs('reader')]

@@ -7,13 +7,13 @@ import { defineWorkflow } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { actionPermissions } from '@litebus/operations'
-import { createSignals } from '@litebus/operations/internal'
 import { run } from '../../../../packages/cli/src/index.ts'
 import { programCommands } from '../../../../packages/cli/test/program-commands.ts'
 import { by } from '../../../support/operations/in-memory.ts'
 import { openInstallation } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
+import { signalsOf } from '../../../support/operations/one-action.ts'
 
 const bad = defineContract<null>({ name: 'bad', version: 1 })
 const good = defineContract<null>({ name: 'good', version: 1 })
@@ -249,7 +249,7 @@ describe('in code', () => {
   type Call = (more: object) => Promise<unknown>
   const calls: readonly (readonly [string, readonly string[], Call])[] = [
     ...Object.keys(actionPermissions)
-      .filter((action) => !ofOneObject.includes(action))
+      .filter((action) => ![...ofOneObject, 'rerun', 'signal', 'send'].includes(action))
       .map(
         (action) =>
           [
@@ -268,7 +268,7 @@ describe('in code', () => {
       'signal',
       [...ofMessages, 'id'],
       (more) =>
-        createSignals({ storage: service.storage, credentials: { application: ['app'] } }).act(
+        signalsOf({ storage: service.storage, credentials: { application: ['app'] } }).act(
           { group: 'default', ...signal, ...more },
           by,
         ),

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
-import { createReruns, createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
@@ -11,6 +11,7 @@ import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { testDatabase, type DatabaseOfKind, type Statement } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
+import { rerunsOf } from '../../../support/operations/one-action.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1 })
 const paid = defineContract<{ order: { id: number } }>({ name: 'paid', version: 1, stream: 'billing' })
@@ -133,9 +134,9 @@ test('the runbook for a faulty release repairs both services, holds up no order,
   expect(paused).toMatch(/^0: .*handling only/su)
   await order(4714)
   await expectOrders(wrong, wrong, wrong, wrong, '')
-  expect(
-    (await createReruns({ storage: billing.storage }).preview({ contract: 'paid' })).notes.join(),
-  ).toContain('has paused the contract paid')
+  expect((await rerunsOf({ storage: billing.storage }).preview({ contract: 'paid' })).notes.join()).toContain(
+    'has paused the contract paid',
+  )
   await billing.stop()
   env.FIXED_AT = new Date().toISOString()
   billing = await deploy(19)
@@ -208,9 +209,9 @@ test('a payload search and a rerun cover all partitions, also if they share an i
   await bus.drain()
   const options = { storage: bus.storage, credentials: { application: ['app'] } }
   const selection = { state: 'succeeded', contract: 'task', payload: { field: '', equals: 'wrong' } } as const
-  const { items } = await createServiceOperations(options).messages(selection)
+  const { items } = await createOperations(options).messages(selection)
   expect(items.map(({ message }) => message.tenantId)).toEqual(['us:2', 'eu:1'])
-  await createReruns(options).act({ ...selection, sends: [] }, by)
+  await rerunsOf(options).act({ ...selection, sends: [] }, by)
   await bus.drain()
   expect(shop.handled.slice(3).sort()).toEqual(['eu:1 wrong', 'us:2 wrong'])
 })
@@ -236,7 +237,7 @@ test('each rerun reaches all handlers into which the fix has split the faulty on
   await faulty.drain()
   await faulty.stop()
   const fixed = await deploy(['a', 'b'], { a: { movedFrom: 'default' }, b: { movedFrom: 'default' } })
-  const reruns = createReruns({ storage: fixed.storage, credentials: { application: ['app'] } })
+  const reruns = rerunsOf({ storage: fixed.storage, credentials: { application: ['app'] } })
   for (const again of [false, true]) {
     await reruns.act({ contract: task.name, again, sends: [] }, by)
     await fixed.drain()

@@ -1,13 +1,14 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
-import { createServiceOperations, type MessageSelection } from '@litebus/operations'
-import { createStepReruns, followMessage, messageOutcomes } from '@litebus/operations/internal'
+import { createOperations, type MessageSelection } from '@litebus/operations'
+import { followMessage, messageOutcomes } from '@litebus/operations/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { rerunsOf } from '../../../support/operations/one-action.ts'
 
 /** A test bus also records each message in its outbox. */
 const isInInbox = ({ axis }: { axis: string }) => axis === 'inbox'
@@ -139,10 +140,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       }
       const original = await shown()
       expect(original).toMatchObject(stepIds)
-      await createStepReruns(bus.options).act(
-        { ids: [id], fromStep: 'charge', renew: ['charge'], sends: [] },
-        by,
-      )
+      await rerunsOf(bus.options).act({ ids: [id], fromStep: 'charge', renew: ['charge'], sends: [] }, by)
       expect(await shown()).toMatchObject(stepIds)
       expect(stepIds['reserve']).toBe(original['reserve'])
       expect(stepIds['charge']).not.toBe(original['charge'])
@@ -161,7 +159,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const warning = /^Warning: .* get a new stepId: "charge" \(1\)\./mu
     const planOf = async (request: object) =>
       (
-        await createStepReruns(bus.options).preview({
+        await rerunsOf(bus.options).preview({
           fromStep: 'reserve',
           renew: ['reserve', 'charge'],
           ids: refused,
@@ -181,7 +179,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     await using bus = await operatedBus(kind, { handlers: shop().handlers })
     const ids = [(await bus.send(order, 'refused')).id]
     await bus.runUntilIdle()
-    const reruns = createStepReruns(bus.options)
+    const reruns = rerunsOf(bus.options)
     await reruns.act({ ids, fromStep: 'charge' }, by)
     const planOf = async (isRenewed: boolean) =>
       (
@@ -196,7 +194,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     await using bus = await operatedBus(kind, { handlers: shop().handlers })
     const { id } = await bus.send(order, 'refused')
     await bus.runUntilIdle()
-    const reruns = createStepReruns(bus.options)
+    const reruns = rerunsOf(bus.options)
     const request = { ids: [id], fromStep: 'reserve', renew: ['reserve'], again: true }
     const planOf = async (more: object) => (await reruns.preview({ ...request, ...more })).notes.join('\n')
     expect(await planOf({ sends: ['hold'] })).toMatch(
@@ -218,7 +216,7 @@ it('takes the name of a handler from the running instances, and says when it has
   await bus.start()
   const { id } = await bus.send(order, 'plain')
   await bus.jobOf(order, id).wait({ timeoutMs: 60_000 })
-  const operations = createServiceOperations({ storage })
+  const operations = createOperations({ storage })
   const details = await operations.message('inbox', id)
   expect(details?.steps).toMatchObject([{ stepId: stepIds['reserve'] }, { stepId: stepIds['charge'] }])
   expect(details).not.toHaveProperty('assumesHandlerName')
@@ -226,7 +224,7 @@ it('takes the name of a handler from the running instances, and says when it has
     ...storage,
     operations: { ...storage.operations, instances: () => Promise.resolve([]) },
   }
-  expect(await createServiceOperations({ storage: withoutInstances }).message('inbox', id)).toMatchObject({
+  expect(await createOperations({ storage: withoutInstances }).message('inbox', id)).toMatchObject({
     assumesHandlerName: true,
   })
 })
@@ -248,7 +246,7 @@ it.each(storageKinds)(
     })
     await bus.start()
     await bus.send(order, 'plain')
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const planOf = async (more: object) =>
       (await operations.preview({ action: 'cancel', contract: 'order', ...more })).notes.join('\n')
     await eventually(

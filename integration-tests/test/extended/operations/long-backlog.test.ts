@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { run } from '../../../../packages/cli/src/index.ts'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
-import { createOperations, createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { testDatabase, type DatabaseOfKind } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
@@ -57,7 +57,7 @@ describe(`a backlog of ${String(backlog)} messages on ${databaseKind}`, () => {
   })
 
   it('leaves the counts of a small group exact', async () => {
-    const [large, small] = await createServiceOperations({ storage }).groups('inbox')
+    const [large, small] = await createOperations({ storage }).groups('inbox')
     expect(large).toMatchObject({ group: 'default', leased: 7, isEstimate: true })
     expectAbout(large?.awaiting)
     expect(small).toMatchObject({ group: 'mails', awaiting: 3, leased: 0 })
@@ -85,7 +85,7 @@ describe(`a backlog of ${String(backlog)} messages on ${databaseKind}`, () => {
     [{ tenant: 'small' }, 'rare'],
     [{ group: 'default', contract: 'rare' }, 'rare'],
   ])('hides no message from the pages of %j', async (filter, contract) => {
-    const operations = createServiceOperations({ storage })
+    const operations = createOperations({ storage })
     const first = await operations.messages({ ...filter, limit: 2 })
     const second = await operations.messages({ ...filter, limit: 2, after: first.next })
     const messages = [...first.items, ...second.items].map(({ message }) => message)

@@ -2,8 +2,7 @@ import { expect, it } from '@jest/globals'
 import { createConsole } from '@litebus/console'
 import { silentLogger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createListQueries } from '@litebus/operations/internal'
-import { combinePartitions, createServiceOperations, type OperationsStorage } from '@litebus/operations'
+import { combinePartitions, createOperations, type OperationsStorage } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
 import { openInstallation, readGrants, writeGrants, job } from '../../../support/operations/installation.ts'
@@ -22,7 +21,7 @@ const note = { actor: 'on-call', reason: 'test' }
 const tenants = ['eu:1', 'us:1']
 const profile = { service: 'shop', sources: [], handles: [], sends: [], hasHandlers: true }
 const operationsOf = (storage: OperationsStorage) =>
-  createServiceOperations({ storage, credentials: { application: ['app'] }, logger: silentLogger })
+  createOperations({ storage, credentials: { application: ['app'] }, logger: silentLogger })
 
 /** In each partition: a dead letter with five messages behind it, a timer and a saga. Operators reach `us` through a proxy. */
 async function openIncident() {
@@ -70,7 +69,7 @@ async function openIncident() {
 
 it('shows and changes both partitions in the CLI and the console', async () => {
   await using site = await openIncident()
-  const lists = createListQueries({ storage: site.storage })
+  const lists = createOperations({ storage: site.storage })
   expect(await lists.count({ state: 'awaiting' })).toEqual({ count: 10, isExact: true })
   const letters = (await site.operations.messages({ state: 'parked' })).items.map(({ message }) => message.id)
   const starts = await lists.payloadStarts('inbox', letters)
@@ -345,7 +344,7 @@ it('checks transactions and roles in each partition, with only the grants of the
   )
   await transaction.query('rollback')
   const as = (urls: Readonly<Record<string, string>>) =>
-    createServiceOperations({
+    createOperations({
       storage: us.scope.use(
         partitionsAt(urls).forService({ ...profile, service: 'billing' }) as OperationsStorage &
           AsyncDisposable,

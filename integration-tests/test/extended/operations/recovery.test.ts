@@ -12,7 +12,7 @@ import {
 } from '@litebus/core'
 import { uuidV7, liteBusNamespace, uuidV5 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
-import { createServiceOperations, type ReplayFilter } from '@litebus/operations'
+import { createOperations, type ReplayFilter } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -65,7 +65,7 @@ async function openOutbox(kind: StorageKind, ...messages: Partial<NewMessage>[])
   }
   await storage.outbox.append(rows)
   await relay()
-  const operations = createServiceOperations({ storage })
+  const operations = createOperations({ storage })
   const begin = (filter: ReplayFilter) =>
     operations.replay({
       ...by,
@@ -87,7 +87,7 @@ async function openReleases(kind: StorageKind) {
       const bus = scope.use(createBus({ storage: data.open(), handlers, sagas, logger }))
       running = bus
       await bus.start()
-      const operations = createServiceOperations({ storage: bus.storage })
+      const operations = createOperations({ storage: bus.storage })
       return {
         bus,
         replay: (filter: ReplayFilter) =>
@@ -181,7 +181,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await first.stop()
       await using bus = await start(recording(group, got))
       await bus.publish(moved, 'a2', { orderingKey: 'a' })
-      const operations = createServiceOperations({ storage: bus.storage })
+      const operations = createOperations({ storage: bus.storage })
       await expect(operations.replay({ ...by, group: 'serach' })).rejects.toThrow('expected a handler group')
       expect((await operations.planReplay({})).warnings[0]).toContain('--handler-group')
       for (const queued of [3, 0])

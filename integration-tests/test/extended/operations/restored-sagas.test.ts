@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, postpone, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga, type LateContext } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
@@ -157,7 +157,7 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
   isBusy = false
   await billingHas('outbox', paid)
 
-  await finish(createServiceOperations({ storage: billing.storage, clock }).replay({ to: 'orders', ...by }))
+  await finish(createOperations({ storage: billing.storage, clock }).replay({ to: 'orders', ...by }))
   const { saga, options } = ordersOf(after)
   const storage = world.open('a')
   // The saga starts once the replay has arrived, which could otherwise lose a race with its job or its timeouts.

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { sendBatch } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, reject } from '@litebus/core'
-import { createServiceOperations, type MessageSelection } from '@litebus/operations'
+import { createOperations, type MessageSelection } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { job, openBilling } from '../../../support/operations/installation.ts'
 import { runLine } from '../../../support/operations/runbook.ts'
@@ -29,7 +29,7 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     await bus.send(job, 'unknown user')
     await bus.runUntilIdle()
     return Object.assign(bus, {
-      operations: createServiceOperations({ storage: bus.storage, encryption, ...roles }),
+      operations: createOperations({ storage: bus.storage, encryption, ...roles }),
     })
   }
 
@@ -64,8 +64,8 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     }
     expect(await operations.act({ action: 'purge', why: 'delayed' }, by)).toMatchObject({ count: 0 })
     await expect(operations.preview({ action: 'purge', error: '' })).rejects.toThrow('expected')
-    const restricted = createServiceOperations({ storage: bus.storage, encryption, hideErrorTexts: true })
-    const keyless = createServiceOperations({ storage: bus.storage })
+    const restricted = createOperations({ storage: bus.storage, encryption, hideErrorTexts: true })
+    const keyless = createOperations({ storage: bus.storage })
     for (const blind of [restricted, keyless])
       for (const error of ['mailbox', 'permission', 'key'])
         expect((await blind.messages({ state: 'parked', error })).items).toEqual([])
@@ -175,7 +175,7 @@ it('the commands read ids and options alike, and name what would match', async (
     const { out, err } = await runLine(`litebus ${line}`, { env })
     expect(`${line}\n${out}\n${err}`).toContain(text)
   }
-  const operations = createServiceOperations({ storage: service.storage })
+  const operations = createOperations({ storage: service.storage })
   for (const [body, place] of Object.entries({
     '{\n "a" 1}': '2, column 6',
     '{"a":1,}': '1, column 8',

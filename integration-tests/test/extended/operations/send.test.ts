@@ -2,6 +2,7 @@ import process from 'node:process'
 import { Readable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
+import { createOperations } from '@litebus/operations'
 import {
   defineContract,
   defineHandler,
@@ -10,7 +11,6 @@ import {
   type SendOptions,
 } from '@litebus/core'
 import { cipherOf } from '@litebus/processing/internal'
-import { createOperations, createSends, createServiceOperations } from '@litebus/operations'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
@@ -23,6 +23,7 @@ import {
   quote,
 } from '../../../support/operations/sending-shop.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
+import { sendsOf } from '../../../support/operations/one-action.ts'
 
 type Shop = Awaited<ReturnType<typeof openSendingShop>>
 
@@ -324,7 +325,7 @@ test('a partitioned service gets each job in the partition of its tenant', async
   expect([alone.code, alone.err]).toEqual([2, expect.stringContaining('--storage MODULE')])
 }, 120_000)
 
-describe('createSends', () => {
+describe('the action send', () => {
   const task = defineContract<number>({ name: 'task', version: 1 })
   const approval = { actor: 'on-call', reason: 'a trial' }
   const login = { principal: 'operator', credentials: { application: ['app'] } }
@@ -349,7 +350,7 @@ describe('createSends', () => {
     for (const [index, more] of instances.entries())
       await storage.instances.announce({ ...instance, ...more, id: String(index) }, 600_000)
     await expect(
-      createSends({ storage, ...login }).act({ contract: 'task', body: '1' }, approval),
+      sendsOf({ storage, ...login }).act({ contract: 'task', body: '1' }, approval),
     ).rejects.toThrow(expected)
     expect((await storage.inbox.query({})).records).toEqual([])
   })
@@ -362,9 +363,7 @@ describe('createSends', () => {
     await storage.instances.announce({ ...instance, localSends, id: '1' }, 600_000)
     const handlers = [defineHandler({ contract: task, handle: () => undefined })]
     const bus = createBus({ storage: memoryStorage(), handlers, logger: silentLogger })
-    await expect(createSends({ storage, bus }).preview({ contract: 'task', body: '1' })).rejects.toThrow(
-      expected,
-    )
+    await expect(sendsOf({ storage, bus }).preview({ contract: 'task', body: '1' })).rejects.toThrow(expected)
   })
 
   test('refuses the bus of another service, and stores no job that it cannot audit', async () => {
@@ -376,13 +375,11 @@ describe('createSends', () => {
     const handlers = [defineHandler({ contract: task, handle: () => undefined })]
     const bus = createBus({ service: 'billing', storage: memoryStorage(), handlers, logger: silentLogger })
     const request = { contract: 'task', body: '1' }
-    await expect(createSends({ storage, bus, ...login }).act(request, approval)).rejects.toThrow(
-      'service shop',
-    )
+    await expect(sendsOf({ storage, bus, ...login }).act(request, approval)).rejects.toThrow('service shop')
     const redriveAudit = { ...memoryAudit(), append: () => Promise.reject(new Error('no audit')) }
     await expect(
-      createSends({ storage: { ...storage, redriveAudit }, ...login }).act(request, approval),
+      sendsOf({ storage: { ...storage, redriveAudit }, ...login }).act(request, approval),
     ).rejects.toThrow('no audit')
-    expect((await createServiceOperations({ storage }).messages({})).items).toEqual([])
+    expect((await createOperations({ storage }).messages({})).items).toEqual([])
   })
 })

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
+import { createOperations, type OperationsStorage } from '@litebus/operations'
 import type { RedrivePlan } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -15,7 +15,7 @@ const note = { actor: 'on-call', reason: 'test' }
 const storageAt = (connection: string) =>
   postgresStorage({ connection, schema, listen: false, logger: silentLogger })
 const operationsOf = (storage: OperationsStorage) =>
-  createServiceOperations({ storage, credentials: { application: ['app'] }, logger: silentLogger })
+  createOperations({ storage, credentials: { application: ['app'] }, logger: silentLogger })
 
 type Call = (operations: ReturnType<typeof operationsOf>) => Promise<unknown>
 const calls: Readonly<Record<string, Call>> = {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
@@ -62,7 +62,7 @@ await describeWithServices(
         expect(bus.transaction(() => Promise.resolve())).rejects.toThrow('default_pool_size'),
         outlastLease(),
       ])
-      const operations = createServiceOperations({
+      const operations = createOperations({
         storage: scope.use(postgresStorage({ connection: database.url })),
       })
       await until(

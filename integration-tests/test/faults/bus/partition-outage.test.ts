@@ -7,7 +7,7 @@ import {
   defineTransactionalHandler,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { amqpTransport } from '@litebus/transport-amqp'
@@ -169,9 +169,9 @@ await describeWithServices('one of three servers', ['rabbitmq'], ({ rabbitmq }) 
         { status: 'up' },
         { status: 'up' },
       ])
-      expect(
-        JSON.stringify(await createServiceOperations({ storage: first.storage, logger }).doctor()),
-      ).toMatch(/wait for the partition of their tenant[^.]*b1/u)
+      expect(JSON.stringify(await createOperations({ storage: first.storage, logger }).doctor())).toMatch(
+        /wait for the partition of their tenant[^.]*b1/u,
+      )
 
       await b.start()
       // The earlier orders have ended, so the oldest timer is that of the late one.

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineHandler, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import {
   by,
   child as euros,
@@ -46,7 +46,7 @@ it.each(storageKinds)(
     const { id } = await first.send(parent, 0)
     await first.drain()
     await first.stop()
-    await createServiceOperations({ storage: second.storage }).act({ action: 'runNow', ids: [id] }, by)
+    await createOperations({ storage: second.storage }).act({ action: 'runNow', ids: [id] }, by)
     await second.drain()
     expect(await second.jobOf(parent, id).status()).toMatchObject(succeeded([succeeded(500), succeeded(700)]))
   },

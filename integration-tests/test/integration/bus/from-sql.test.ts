@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { prismaStorage } from '@litebus/storage-postgres/prisma'
@@ -144,7 +144,7 @@ it.each(['ids', 'correlationId'])('erases the request with its message, by %s', 
   await test.untilIdle()
   const { url: connection } = await test.createRole(writeGrants)
   await using storage = postgresStorage({ connection, schema: 'litebus_billing' })
-  await createServiceOperations({ storage }).erase(field === 'ids' ? { ids: [id] } : { correlationId: 'c' }, {
+  await createOperations({ storage }).erase(field === 'ids' ? { ids: [id] } : { correlationId: 'c' }, {
     actor: 'test',
     reason: 'request',
   })
@@ -336,7 +336,7 @@ it('corrects a dead request only with a valid payload in its wrapper, and then k
   const [{ id }] = (await test.rowsOf('inbox_message join inbox_dead using (seq)')) as [{ id: string }]
   const { url: connection } = await test.createRole(writeGrants)
   await using storage = postgresStorage({ connection, schema: 'litebus_billing' })
-  const operations = createServiceOperations({ storage, contracts: [placed] })
+  const operations = createOperations({ storage, contracts: [placed] })
   const correct = (body: string) =>
     operations.act({ action: 'correct', id, body }, { actor: 'test', reason: 'typo' })
   await expect(correct('{"n":1}')).rejects.toThrow('the member payload')

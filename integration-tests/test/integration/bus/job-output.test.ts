@@ -13,7 +13,7 @@ import {
   type MessageBusContext,
 } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
 import { until } from '../../../support/services/index.ts'
@@ -295,7 +295,7 @@ describe(`the output of jobs in the tables of ${databaseKind}`, () => {
 
     const live = follow(bus.jobOf(write, (await bus.send(write, 1, { tenantId: 'acme' })).id).watch())
     await until(() => live.values().length > 1)
-    const operations = createServiceOperations({ storage: tables, credentials: { application: ['another'] } })
+    const operations = createOperations({ storage: tables, credentials: { application: ['another'] } })
     await operations.erase({ tenant: 'acme', cancelUnfinished: true }, by)
     expect(statesOf(await live.ended).at(-1)).toBe('cancelled')
     await bus.stop()

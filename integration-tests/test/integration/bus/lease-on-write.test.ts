@@ -10,7 +10,7 @@ import {
 } from '@litebus/core'
 import { sqlRequests } from '@litebus/core/internal'
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { by } from '../../../support/operations/in-memory.ts'
@@ -203,7 +203,7 @@ it('claims nothing of a contract between reading its pause and the next poll', a
     await gate.promise
   })
   scope.defer(gate.resolve.bind(undefined, undefined))
-  const operations = createServiceOperations({ storage: bus.storage })
+  const operations = createOperations({ storage: bus.storage })
   await operations.pause({ contract: job.name, ...by })
   await until(() => knowsPause)
   const { id } = await bus.send(job, 'held')

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
 import { type BusOptions, createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
+import { createOperations } from '@litebus/operations'
 import {
   defineContract,
   type MessageBusContext,
@@ -14,10 +15,10 @@ import {
 } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { cipherOf } from '@litebus/processing/internal'
-import { createSends, createServiceOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { sendsOf } from '../../../support/operations/one-action.ts'
 
 const schema = z.object({ id: z.string().default(() => randomUUID()), cents: z.int() })
 const paid = defineContract({ name: 'paid', version: 1, schema })
@@ -227,7 +228,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
             })
       const bus = await service.test({ handlers: [handler, reading(stripped, [])] })
       const { id } = await bus.deliver(order, 1000)
-      const operations = createServiceOperations({
+      const operations = createOperations({
         storage: bus.storage,
         principal: 'on-call',
         credentials: { application: ['app'] },
@@ -323,7 +324,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     const seen: unknown[] = []
     const bus = await service.start({ handlers: [reading(paid, seen)] })
     const access = { principal: 'on-call', credentials: { application: ['app'] }, logger, ...common }
-    const sends = createSends({ storage: bus.storage, bus, ...access })
+    const sends = sendsOf({ storage: bus.storage, bus, ...access })
     const request = { contract: 'paid', body: JSON.stringify(row), idempotencyKey: 'k' }
     await sends.act(request, { actor: 'on-call', reason: 'lost' })
     const repeat = await sends.act(request, { actor: 'on-call', reason: 'lost' })

@@ -10,7 +10,7 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -91,7 +91,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       bus.transaction(() => set('third').then(() => Promise.reject(new Error('undo')))),
     ).rejects.toThrow('undo')
     await bus.advance(1.5 * hour)
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       logger,
       principal: 'on-call',

@@ -10,7 +10,7 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
@@ -195,7 +195,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     for (const name of 'aabb')
       await bus.schedule(job, name, { key: name, afterMs: 0, maxWaitMs: hour, correlationId: name })
     const note = { actor: 'on-call', reason: 'test' }
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       logger,
       principal: 'on-call',

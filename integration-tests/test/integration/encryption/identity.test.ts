@@ -3,7 +3,7 @@ import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger, type EncryptionOptions } from '@litebus/core'
 import { uuidV7, idOfSend } from '@litebus/core/internal'
 import { bodyDigest } from '@litebus/core/adapter'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -51,7 +51,7 @@ describe.each(storageKinds)('encrypted messages in %s', (kind) => {
     await old.drain()
     await old.stop()
     const bus = await service.start({ handlers, encryption: after })
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       encryption: after,
       principal: 'on-call',
@@ -95,7 +95,7 @@ describe.each(storageKinds)('encrypted messages in %s', (kind) => {
     await bus.schedule(first, secret, { key: 'later', afterMs: 3_600_000 })
     const { records } = await bus.storage.inbox.query({})
     expect(new Set(records.map(({ message }) => bodyDigest(message.body))).size).toBe(4)
-    expect(await createServiceOperations({ storage: bus.storage }).encryptionKeys()).toMatchObject([
+    expect(await createOperations({ storage: bus.storage }).encryptionKeys()).toMatchObject([
       { unfinished: 1, timers: 0 },
       { keyId: 'k1', unfinished: 2, timers: 1 },
       { keyId: 'k2', unfinished: 1, timers: 0 },

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals'
 import { sendBatch } from '@litebus/bus'
 import { createConsole } from '@litebus/console'
 import { defineHandler, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { job, openBilling } from '../../../support/operations/installation.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { eventually, until } from '../../../support/services/index.ts'
@@ -59,9 +59,9 @@ it('operators read, search and correct content only with its key, and redrive wi
     const page = await web.fetch(new Request(`http://127.0.0.1/?page=payload&axis=inbox&id=${id}`))
     expect(await page.text()).toContain(text)
   }
-  await expect(
-    createServiceOperations({ storage }).preview({ action: 'correct', id, body: '""' }),
-  ).rejects.toThrow('key k1')
+  await expect(createOperations({ storage }).preview({ action: 'correct', id, body: '""' })).rejects.toThrow(
+    'key k1',
+  )
   await service.start({ encryption })
   const redrive = ['dead-letters', 'redrive', '--application', 'app', '--reason', 'fixed']
   expect(await cli(...redrive, '--all', '--error', 'order *', '--confirm', '2', ...withKeys)).toMatchObject({
@@ -85,7 +85,7 @@ it('a backlog without its key lets other messages pass, and uses no attempts', a
     encryption: { ...encryption, keys: (id) => available.get(id) },
     handlers: [defineHandler({ contract: job, handle: (_, { attempt }) => void (attempts += attempt) })],
   })
-  const operations = createServiceOperations({ storage: service.storage })
+  const operations = createOperations({ storage: service.storage })
   const reaches = (sum: number) =>
     eventually(
       () => {

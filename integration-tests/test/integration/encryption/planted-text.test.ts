@@ -2,7 +2,7 @@ import { inspect } from 'node:util'
 import { expect, it } from '@jest/globals'
 import { jobOf, reportProgress, scheduleRecurring, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, failureOf, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { openInstallation } from '../../../support/operations/installation.ts'
 import { columnsContaining, containsText } from '../../../support/payloads/byte-search.ts'
@@ -72,7 +72,7 @@ async function placesOfSecret(options: Pick<BusOptions<unknown>, 'encryption'>):
   expect(await done.wait({ timeoutMs: 60_000 })).toEqual({ state: 'succeeded', result: secret })
   await until(() => reactions.length === 1)
 
-  const operations = createServiceOperations({
+  const operations = createOperations({
     ...options,
     storage: bus.storage,
     credentials: { application: ['app'] },

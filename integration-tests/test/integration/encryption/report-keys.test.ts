@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, failureOf, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
 import { journalSaga, opened, work } from '../../../support/sagas/journal-saga.ts'
@@ -26,7 +26,7 @@ it.each(storageKinds)('%s lists the key of the error text or result in a report'
       handlers,
     })
   await using before = await start()
-  const operations = createServiceOperations({ storage: before.storage })
+  const operations = createOperations({ storage: before.storage })
   await operations.pause({ ...by, group: 'work' })
   for (const text of ['good', 'bad']) await before.deliver(opened, { id: text, text, does: 'sendJob' })
   for (const group of ['journal', 'react']) await operations.pause({ ...by, group })

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, reject, silentLogger, type EncryptionOptions } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { readSaga } from '@litebus/saga'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -43,7 +43,7 @@ it.each([
   await bus.advance(600_000)
   const state = ['open', secret, `${secret} 7`, 'bad', 'bad BAD', 'due']
   expect(await readSaga(bus, saga, 'a')).toMatchObject({ state })
-  const operations = createServiceOperations({ ...options, storage: bus.storage })
+  const operations = createOperations({ ...options, storage: bus.storage })
   expect(String(await operations.sagaState({ saga: 'journal', key: 'a' }))).toBe(JSON.stringify(state))
   expect(await operations.encryptionKeys()).toHaveLength(1)
   expect(await columnsContaining(database.url, secret)).toEqual(columns)
@@ -79,7 +79,7 @@ it('stores a delivery whose encryption key is missing, and holds the timeout for
   })
   for (const one of [bus, sender]) await one.start()
   await sender.send(command, { id: 'a', text: 'reply' })
-  await until(async () => (await createServiceOperations({ storage }).messages()).items.length === 1)
+  await until(async () => (await createOperations({ storage }).messages()).items.length === 1)
   await bus.send(opened, { id: 'a', text: 'open' })
   await bus.drain()
   expect((await readSaga(bus, own, 'a'))?.state).toEqual([])
@@ -104,7 +104,7 @@ it.each(storageKinds)(
       await start({ ...rotated, keys: { k2: keys.k2, identity: keys.identity } })
     ).deliver(noted, { id: 'a', text: 'second' })
     const bus = await start(rotated)
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     expect((await operations.messages()).items).toMatchObject([
       { message: { attempts: 0, orderingKey: 'a' } },
     ])

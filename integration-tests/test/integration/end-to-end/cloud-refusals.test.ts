@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger, type Transport } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { azureServiceBusTransport } from '@litebus/transport-azure-service-bus'
 import { sqsTransport } from '@litebus/transport-sqs'
@@ -36,7 +36,7 @@ async function handledAfterDeadLetter(connect: () => Transport, kind: 'event' | 
   })
   const emit = (text: string, orderingKey: string) =>
     kind === 'event' ? bus.publish(event, text, { orderingKey }) : bus.send(command, text, { orderingKey })
-  const operations = createServiceOperations({ storage })
+  const operations = createOperations({ storage })
   await receiver.start()
   await bus.start()
   await emit(refused, 'a')

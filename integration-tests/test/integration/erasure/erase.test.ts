@@ -4,7 +4,7 @@ import { jobOf, scheduleRecurring } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, failureOf, reject } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations, type Erasure } from '@litebus/operations'
+import { createOperations, type Erasure } from '@litebus/operations'
 import { readSaga } from '@litebus/saga'
 import { by } from '../../../support/operations/in-memory.ts'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
@@ -49,7 +49,7 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       ],
       ...(await testStorage(kind)).forTestBus(),
     })
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       principal: 'on-call',
       credentials: { application: ['app'] },

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createConsole, type Permission } from '@litebus/console'
 import { defineHandler, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { job, openInstallation } from '../../../support/operations/installation.ts'
 import { secret } from '../../../support/payloads/keys.ts'
 
@@ -63,7 +63,7 @@ it('only a caller with the permission for payloads reads or searches error texts
   expect(await pagesWithSecret(['view', 'act', 'payloads'])).toEqual(expect.arrayContaining(quoting))
   expect(await pagesWithSecret(['view', 'act'])).toEqual([])
 
-  const operations = createServiceOperations({ storage, hideErrorTexts: true })
+  const operations = createOperations({ storage, hideErrorTexts: true })
   const { deadLetters } = operations
   const answers = await Promise.all([
     operations.doctor(),

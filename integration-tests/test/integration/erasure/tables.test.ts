@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { expect, it } from '@jest/globals'
 import { jobOf, reportProgress, sendBatch } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, failureOf, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { by } from '../../../support/operations/in-memory.ts'
 import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
@@ -42,7 +42,7 @@ it('the command removes a planted text from all tables', async () => {
       }),
     ],
   })
-  const operations = createServiceOperations({ storage: service.storage, credentials })
+  const operations = createOperations({ storage: service.storage, credentials })
   const chain = { correlationId: 'c', headers: { to: secret } }
   await bus.publish(placed, secret, chain)
   await bus.schedule(echo, secret, { ...chain, key: 'later', afterMs: 3_600_000 })
@@ -121,7 +121,7 @@ it('cancels a backlog behind a running message in batches, and lets none of it s
   await until(() => seen.length > 0)
   const entries = Array.from({ length: 1000 }, () => ({ message: secret, options: { orderingKey } }))
   for (let sent = 0; sent < count; sent += entries.length) await sendBatch(bus, job, entries)
-  const operations = createServiceOperations({ storage: service.storage, credentials })
+  const operations = createOperations({ storage: service.storage, credentials })
   const result = await operations.erase({ orderingKey, cancelUnfinished: true }, by)
   gate.reject(new Error(secret))
   expect(result).toEqual({ erased: { unfinishedMessages: count + 1 }, remaining: {}, isComplete: true })
@@ -137,7 +137,7 @@ it('finds the triggers of a timer that are not merged yet', async () => {
   await bus.send(job, secret, { uniqueKey: 'k', afterMs: 3_600_000 })
   expect((await service.sql('select from timer where trigger_key is not null')).rowCount).toBe(1)
   const erasure = { orderingKey: 'k', cancelUnfinished: true }
-  const operations = createServiceOperations({ storage: service.storage, credentials })
+  const operations = createOperations({ storage: service.storage, credentials })
   expect(await operations.erase(erasure, by)).toMatchObject({ followUps: { timers: 1 } })
   await operations.erase({ ...erasure, followUps: true }, by)
   expect(await columnsContaining(service.url, secret)).toEqual([])
@@ -157,7 +157,7 @@ it('removes the errors of earlier attempts whose message an instance of 1.7 has 
     update inbox_done set payload_deleted = true, result = null`)
   expect(await columnsContaining(service.url, secret)).toHaveLength(1)
 
-  const operations = createServiceOperations({ storage: service.storage, credentials })
+  const operations = createOperations({ storage: service.storage, credentials })
   expect((await operations.erase({ tenant: 'acme' }, by)).erased).toEqual({ remnants: 1 })
   expect(await columnsContaining(service.url, secret)).toEqual([])
 })

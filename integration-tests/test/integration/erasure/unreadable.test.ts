@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { by } from '../../../support/operations/in-memory.ts'
@@ -31,7 +31,7 @@ it.each(storageKinds)('an erasure in %s finds refused deliveries by their header
       correlationId: `c${name}`,
     })
   const { id } = await orders.publish(contract, secret)
-  const operations = createServiceOperations({
+  const operations = createOperations({
     storage: billing.storage,
     principal: 'on-call',
     credentials: { application: ['app'] },

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, retry } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { by, inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { job } from '../../../support/operations/installation.ts'
@@ -78,7 +78,7 @@ it('delivers the events of a misspelt stream, and stops reporting a loss after i
   await clock.advance(minute)
   await using second = await subscribe()
   await clock.advance(minute)
-  expect(await createServiceOperations({ storage: second.storage, clock }).doctor()).toMatchObject([
+  expect(await createOperations({ storage: second.storage, clock }).doctor()).toMatchObject([
     { problem: expect.stringContaining('billing.from.ordres was missing') },
   ])
   expect(await operations.doctor()).toHaveLength(1)

@@ -2,7 +2,7 @@ import { expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger, StoreUnavailableError } from '@litebus/core'
 import type { ControlStore } from '@litebus/core/adapter'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { partitionFixture, storeOf } from '../../../../packages/bus/test/partition-fixture.ts'
@@ -31,7 +31,7 @@ it.each(storageKinds.flatMap((kind) => [[kind, 'inbox'] as const, [kind, 'outbox
       ),
       logger: silentLogger,
     })
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const write = bus[axis === 'outbox' ? 'publish' : 'send'].bind(bus)
     await write(flood, 'held', { orderingKey: 'k' })
     await write(other, 'behind', { orderingKey: 'k' })
@@ -83,7 +83,7 @@ it('a relay publishes nothing before it has read the pauses', async () => {
   })
   const { id } = await bus.publish(held, '')
   const other = await bus.publish(free, '')
-  await createServiceOperations({ storage: bus.storage }).pause({ contract: held.name, ...by })
+  await createOperations({ storage: bus.storage }).pause({ contract: held.name, ...by })
   const outage = new StoreUnavailableError('down')
   // Once for each of the two relays.
   const read = jest
@@ -111,7 +111,7 @@ it('a relay runs under a role that may not read the pauses, and doctor says that
 it('an instance confirms a pause as soon as it holds the contract in all partitions', async () => {
   await using f = partitionFixture()
   const bus = await f.start()
-  const operations = createServiceOperations({ storage: bus.storage, clock: f.clock })
+  const operations = createOperations({ storage: bus.storage, clock: f.clock })
   // The next renewal of its registration is then 14 seconds away.
   await f.clock.advance(16_000)
   const confirmed = []

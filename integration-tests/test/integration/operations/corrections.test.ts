@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -18,7 +18,7 @@ it.each(storageKinds)(
     const { id } = await before.send(contract, 'wrong')
     await before.drain()
     const access = { principal: 'on-call', credentials: { application: ['app'] } }
-    await createServiceOperations({ ...access, storage: before.storage, logger }).act(
+    await createOperations({ ...access, storage: before.storage, logger }).act(
       { action: 'correct', id, body: '"right"' },
       by,
     )

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const contracts = ['task', 'mail'].map((name) => defineContract<number>({ name, version: 1 }))
@@ -17,7 +17,7 @@ it.each(storageKinds)(
     })
     for (const contract of contracts) await bus.deliver(contract, 1)
     const warnings: string[] = []
-    const { deadLetters } = createServiceOperations({
+    const { deadLetters } = createOperations({
       storage: bus.storage,
       logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
     })

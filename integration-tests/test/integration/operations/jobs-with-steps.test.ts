@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, silentLogger as logger } from '@litebus/core'
-import { createReruns } from '@litebus/operations'
 import { by, child, note, open, parent } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { rerunsOf } from '../../../support/operations/one-action.ts'
 
 describe.each(storageKinds)('a job with steps in %s', (kind) => {
   it('keeps the ids of its corrected run in each rerun', async () => {
@@ -17,7 +17,7 @@ describe.each(storageKinds)('a job with steps in %s', (kind) => {
     await service.redrive('parent')
     const access = { principal: 'on-call', credentials: { application: ['app'] } }
     for (const again of [false, true]) {
-      await createReruns({ ...access, storage: service.bus.storage, logger }).act(
+      await rerunsOf({ ...access, storage: service.bus.storage, logger }).act(
         { ids: [id], again, sends: [] },
         by,
       )

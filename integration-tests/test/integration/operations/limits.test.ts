@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { job, openInstallation, readGrants } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -18,7 +18,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await createTestBus({ handlers, ...scope.use(await testStorage(kind)).forTestBus() }),
     )
     for (const text of 'abcd') await bus.send(job, text)
-    return Object.assign(scope, { bus, seen, operations: createServiceOperations({ storage: bus.storage }) })
+    return Object.assign(scope, { bus, seen, operations: createOperations({ storage: bus.storage }) })
   }
 
   it('a test bus follows a rate until it is reset', async () => {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
-import { createServiceOperations, type ActionResult, type MessageSelection } from '@litebus/operations'
-import { createSignals, createStepReruns } from '@litebus/operations/internal'
+import { createOperations, type ActionResult, type MessageSelection } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
+import { rerunsOf, signalsOf } from '../../../support/operations/one-action.ts'
 
 const hour = 3_600_000
 const order = defineJob<string>({ name: 'order', version: 1 })
@@ -50,10 +50,9 @@ const actions: Record<string, (bus: Bus, selection: MessageSelection) => Promise
   cancel: ({ operations }, selection) => operations.act({ action: 'cancel', ...selection }, by),
   runNow: ({ operations }, selection) => operations.act({ action: 'runNow', ...selection }, by),
   purge: ({ operations }, selection) => operations.act({ action: 'purge', ...selection }, by),
-  signal: ({ options }, selection) => createSignals(options).act({ ...selection, ...signal }, by),
+  signal: ({ options }, selection) => signalsOf(options).act({ ...selection, ...signal }, by),
   rerun: ({ reruns }, selection) => reruns.act({ ...selection, sends: [] }, by),
-  stepRerun: ({ options }, selection) =>
-    createStepReruns(options).act({ ...selection, fromStep: 'charge' }, by),
+  stepRerun: ({ options }, selection) => rerunsOf(options).act({ ...selection, fromStep: 'charge' }, by),
 }
 
 const messages = fc.array(
@@ -123,7 +122,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
     const ids = [(await bus.deliver(order, 'retries')).id, (await bus.deliver(mail, 'retries')).id]
     await bus.deliver(order, 'sleeps')
     const { operations, options, provider, list } = bus
-    const hidden = createServiceOperations({ ...options, hideErrorTexts: true })
+    const hidden = createOperations({ ...options, hideErrorTexts: true })
     expect([await list({ error: '503' }), (await operations.overview()).retryingSteps]).toEqual([ids, 1])
     expect((await hidden.messages({ error: '503' })).items).toEqual([])
     expect(JSON.stringify(await hidden.messages({ activity: 'retry' }))).not.toContain('answered')
@@ -147,7 +146,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
   it('sends no second signal to a wait, and goes on to the others within its limit', async () => {
     await using bus = await open(kind)
     const [{ id }] = [await bus.deliver(order, 'receives'), await bus.deliver(order, 'receives')]
-    const signals = createSignals(bus.options)
+    const signals = signalsOf(bus.options)
     const send = async () => (await signals.act({ contract: 'order', ...signal }, { ...by, limit: 1 })).count
     expect([await send(), await send(), await send()]).toEqual([1, 1, 0])
     await bus.runUntilIdle()
@@ -161,7 +160,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
     await using bus = await open(kind)
     const { id } = await bus.deliver(order, 'receives')
     await expect(
-      createSignals({ ...bus.options, contracts: [paid] }).preview({
+      signalsOf({ ...bus.options, contracts: [paid] }).preview({
         id,
         signal: 'paid',
         body: '{\n"a":1,}',

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { createConsole } from '@litebus/console'
 import { defineContract, defineHandler, silentLogger as logger, type MessageContract } from '@litebus/core'
-import { createSends } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { z } from 'zod'
 
@@ -29,7 +29,11 @@ function busFor(contract: MessageContract<unknown>) {
 test.each([refund, tree, z.string()])('the example of a payload passes its schema (%#)', async (schema) => {
   await using bus = busFor(defineContract<unknown>({ name: 'refund', version: 2, schema }))
   await bus.start()
-  const [{ examples = [] } = {}] = await createSends({ storage: bus.storage, bus, logger }).contracts()
+  const [{ examples = [] } = {}] = await createOperations({
+    storage: bus.storage,
+    bus,
+    logger,
+  }).sendableContracts()
   expect(
     examples.map(({ version, payload }) => [version, schema.safeParse(JSON.parse(payload)).error]),
   ).toEqual([[2, undefined]])

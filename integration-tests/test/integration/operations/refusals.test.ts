@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { defineWorkflow, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { job, openBilling } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
@@ -14,7 +14,7 @@ const asOperator = ['--application', 'app']
 async function open(options: Partial<BusOptions<unknown>>) {
   const billing = await openBilling(databaseKind)
   const bus = await billing.start(options)
-  const operations = createServiceOperations({ storage: billing.storage })
+  const operations = createOperations({ storage: billing.storage })
   const reach = (id: string, expected: object) =>
     eventually(
       async () => {

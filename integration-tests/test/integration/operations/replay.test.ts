@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, silentLogger, type Transport } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { arrange } from '../../../../packages/transport-azure-service-bus/test/support/arrange.ts'
 import { createSqsQueue, withSqs } from '../../../support/services/sqs/sqs-client.ts'
@@ -21,7 +21,7 @@ async function sendAndReplay(transport: Transport, name: string): Promise<boolea
     expectation: 'the first publish',
   })
   for (const reason of ['lost', 'lost again'])
-    await createServiceOperations({ storage }).replay({
+    await createOperations({ storage }).replay({
       toAll: true,
       contracts: [name],
       actor: 'ada',

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import type { BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
+import { createOperations, type RerunRequest } from '@litebus/operations'
 import {
   defineContract,
   defineHandler,
@@ -10,12 +11,12 @@ import {
   reject,
   silentLogger,
 } from '@litebus/core'
-import { createReruns, createServiceOperations, type RerunRequest } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { journalSaga, opened, work } from '../../../support/sagas/journal-saga.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
+import { rerunsOf } from '../../../support/operations/one-action.ts'
 
 const task = defineContract<unknown>({ name: 'task', version: 1 })
 const mail = defineContract<unknown>({ name: 'mail', version: 1 })
@@ -38,12 +39,12 @@ describe.each(storageKinds)('in %s', (kind) => {
       credentials: { application: ['app'] },
       logger: silentLogger,
     }
-    const reruns = createReruns(options)
+    const reruns = rerunsOf(options)
     return {
       ...bus,
       options,
       reruns,
-      operations: createServiceOperations(options),
+      operations: createOperations(options),
       notes: async (request: RerunRequest) => (await reruns.preview(request)).notes.join('\n'),
       /** What the handlers see in a rerun. */
       async rerun(request: RerunRequest, limit?: number) {
@@ -339,9 +340,9 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(await bus.notes({ ...tasks, orderingKey: 'k' })).toMatch(/^Up to 1 left out/u)
       await expect(bus.rerun({})).rejects.toThrow('expected ids, a group or a contract')
       const application = [(await bus.storage.operations.user?.()) ?? 'operator']
-      await expect(
-        createReruns({ ...bus.options, credentials: { application } }).act(tasks, by),
-      ).rejects.toThrow('role for operators')
+      await expect(rerunsOf({ ...bus.options, credentials: { application } }).act(tasks, by)).rejects.toThrow(
+        'role for operators',
+      )
     })
   })
 
@@ -394,9 +395,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         notes: expect.arrayContaining([expect.stringContaining('encryption key: 2')]),
       })
       await expect(
-        createServiceOperations({ ...bus.options, encryption, hideErrorTexts: true }).preview(cancel),
+        createOperations({ ...bus.options, encryption, hideErrorTexts: true }).preview(cancel),
       ).rejects.toThrow('permission for payloads')
-      expect(await createServiceOperations({ ...bus.options, encryption }).act(cancel, by)).toMatchObject({
+      expect(await createOperations({ ...bus.options, encryption }).act(cancel, by)).toMatchObject({
         count: 1,
       })
       expect((await bus.operations.auditTrail()).items).toMatchObject([{ subject: 'payload "to"' }])

@@ -10,7 +10,7 @@ import {
   silentLogger,
   type Telemetry,
 } from '@litebus/core'
-import { createServiceOperations, type Action } from '@litebus/operations'
+import { createOperations, type Action } from '@litebus/operations'
 import { followMessage } from '@litebus/operations/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
@@ -243,8 +243,8 @@ it('follows an ordering key through services that do not inherit it', async () =
   await until(() => correlationId !== undefined)
   expect(correlationId).toBe(id)
   const services = {
-    orders: createServiceOperations({ storage: orders.storage }),
-    billing: createServiceOperations({ storage: billing.storage }),
+    orders: createOperations({ storage: orders.storage }),
+    billing: createOperations({ storage: billing.storage }),
     mail: { find: () => Promise.reject(new Error('down')) },
   }
   const trail = await followMessage(services, 'order-1')
@@ -268,7 +268,7 @@ it('frees the keys that a rolled-back handler holds, and runs a schedule once', 
     schedules: [{ contract: job, cron: '0 3 1 1 *', message: () => 'tick' }],
   })
   await bus.drain()
-  const operations = createServiceOperations({ storage: billing.storage })
+  const operations = createOperations({ storage: billing.storage })
   await until(async () => (await operations.stalls())[0]?.cause === 'noHandler')
   expect(
     await operations.act({ action: 'unsubscribe', contract: 'added', group: 'default' }, by),
@@ -282,7 +282,7 @@ it('frees the keys that a rolled-back handler holds, and runs a schedule once', 
     connection: (await billing.createRole(readGrants)).url,
     schema: 'litebus_billing',
   })
-  const reader = createServiceOperations({ storage })
+  const reader = createOperations({ storage })
   expect(await reader.groups()).toMatchObject([{ subscriptions: [{ contract: 'job', isHandled: true }] }])
   expect((await reader.scheduleStates()).items).toMatchObject([
     { isRequested: false, last: { message: { state: 'succeeded' } } },
@@ -298,7 +298,7 @@ it('validates a correction, and keeps the history after the message is gone', as
   const bus = await billing.start({ handlers, migrate: false }, (await billing.createRole(writeGrants)).url)
   const { id } = await bus.schedule(pay, -1, { key: 'order-1', afterMs: 0 })
   await bus.drain()
-  const operations = createServiceOperations({ storage: billing.storage, contracts: [pay] })
+  const operations = createOperations({ storage: billing.storage, contracts: [pay] })
   expect((await operations.find('order-1')).items).toMatchObject([{ id }])
   await expect(operations.preview({ action: 'correct', id, body: '"1"' })).rejects.toThrow('pay')
   await operations.act({ action: 'correct', id, body: '1' }, by)

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, retry, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { until } from '../../../support/services/eventually.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -27,7 +27,7 @@ it.each(storageKinds)('in %s, each kind of handler records wait, run time and at
       }),
     ],
   })
-  const operations = createServiceOperations({ storage: bus.storage })
+  const operations = createOperations({ storage: bus.storage })
   const succeeded = async () => (await operations.messages({ state: 'succeeded' })).items
   await bus.start()
   await bus.sendBatch(task, [{ message: 1 }, { message: 2 }])

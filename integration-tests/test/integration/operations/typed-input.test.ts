@@ -2,12 +2,12 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
-import { createSignals } from '@litebus/operations/internal'
+import { createOperations } from '@litebus/operations'
 import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { job } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { signalsOf } from '../../../support/operations/one-action.ts'
 
 const hour = 60 * minute
 const access = { principal: 'on-call', credentials: { application: ['app'] }, logger }
@@ -71,7 +71,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const { id } = await bus.send(trial, null, { orderingKey: 'a' })
     const { id: behind } = await bus.send(note, null, { orderingKey: 'a' })
     const options = { ...access, storage: bus.storage }
-    const operations = createServiceOperations(options)
+    const operations = createOperations(options)
     await eventually(
       async () => {
         const { items } = await operations.messages({ state: 'awaiting' })
@@ -100,7 +100,7 @@ describe.each(storageKinds)('in %s', (kind) => {
   it('a correction and a signal refuse a repeated field, UTF-16 and a rounded integer, and warn of rounded decimals', async () => {
     await using service = await open()
     const { operations, id, behind } = service
-    const signals = createSignals(service.options)
+    const signals = signalsOf(service.options)
     const plans = [
       (body: string | Uint8Array) => operations.preview({ action: 'correct', id: behind, body }),
       (body: string | Uint8Array) => signals.preview({ id, signal: 'paid', version: 1, body }),

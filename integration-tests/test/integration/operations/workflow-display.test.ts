@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
-import { createSignals, createStepQueries } from '@litebus/operations/internal'
+import { createOperations } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { signalsOf } from '../../../support/operations/one-action.ts'
 
 const hour = 3_600_000
 const order = defineJob<string, unknown>({ name: 'order', version: 1 })
@@ -50,10 +50,14 @@ describe.each(storageKinds)('in %s', (kind) => {
       code: 'delayed',
       text: 'Its step "children" waits for child jobs.',
     })
-    const steps = createStepQueries(bus.options)
-    expect(await steps.counts()).toMatchObject([{ name: 'sleep', count: 2 }, { count: 1 }, { count: 1 }])
-    expect(await steps.counts({ state: 'parked' })).toEqual([{ name: 'failed', count: 1 }])
-    expect(await steps.counts({ state: 'succeeded' })).toEqual([])
+    const steps = createOperations(bus.options)
+    expect(await steps.counts('step')).toMatchObject([
+      { name: 'sleep', count: 2 },
+      { count: 1 },
+      { count: 1 },
+    ])
+    expect(await steps.counts('step', { state: 'parked' })).toEqual([{ name: 'failed', count: 1 }])
+    expect(await steps.counts('step', { state: 'succeeded' })).toEqual([])
     expect((await bus.operations.messages({ axis: 'outbox', step: 'sleep' })).items).toEqual([])
     expect((await bus.operations.preview({ action: 'runNow', step: 'sleep' })).notes.join()).toContain(
       'does not end a sleep',
@@ -74,10 +78,13 @@ describe.each(storageKinds)('in %s', (kind) => {
       error: 'Error: secret refused',
       attempts: [{}, {}, {}],
     })
-    expect(await createStepQueries(bus.options).values(id)).toContainEqual({ step: 'load', text: '"secret"' })
+    expect(await createOperations(bus.options).stepValues(id)).toContainEqual({
+      step: 'load',
+      text: '"secret"',
+    })
     const viewer = { ...bus.options, hideErrorTexts: true }
-    expect(JSON.stringify(await createServiceOperations(viewer).message('inbox', id))).not.toContain('secret')
-    await expect(createStepQueries(viewer).values(id)).rejects.toThrow('permission for payloads')
+    expect(JSON.stringify(await createOperations(viewer).message('inbox', id))).not.toContain('secret')
+    await expect(createOperations(viewer).stepValues(id)).rejects.toThrow('permission for payloads')
   })
 
   it('advises a redrive only if that would repeat the failed step', async () => {
@@ -121,15 +128,13 @@ describe.each(storageKinds)('in %s', (kind) => {
     const { id } = await bus.send(order, 'signal')
     await bus.runUntilIdle()
     const request = { id, signal: 'paid', body: '"secret"' }
-    const signals = createSignals({ ...bus.options, contracts: [paid] })
+    const signals = signalsOf({ ...bus.options, contracts: [paid] })
     const withoutKey = { ...bus.options }
     delete withoutKey.encryption
     await expect(signals.act({ ...request, signal: 'payed' }, by)).rejects.toThrow('found none')
     await expect(signals.act({ ...request, body: '{' }, by)).rejects.toThrow(/paid/u)
-    await expect(createSignals(bus.options).act(request, by)).rejects.toThrow('expected the version')
-    await expect(createSignals(withoutKey).act({ ...request, version: 1 }, by)).rejects.toThrow(
-      'encryption key',
-    )
+    await expect(signalsOf(bus.options).act(request, by)).rejects.toThrow('expected the version')
+    await expect(signalsOf(withoutKey).act({ ...request, version: 1 }, by)).rejects.toThrow('encryption key')
     expect([await signals.act(request, by), await signals.act(request, by)]).toMatchObject([
       { count: 1 },
       { count: 0 },

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { by, hour, succeeded } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -124,7 +124,7 @@ describe.each(storageKinds)('in %s', (kind) => {
 
   it('a correction must not omit a generated default', async () => {
     await using service = await hotel(kind, twice)
-    const operations = createServiceOperations({ storage: service.bus.storage, contracts: [book], logger })
+    const operations = createOperations({ storage: service.bus.storage, contracts: [book], logger })
     const body = JSON.stringify({ ...booking, guests: [{ name: 'Anne' }] })
     await expect(operations.preview({ action: 'correct', id: service.id, body })).rejects.toThrow(
       'expected a value for message.guests[0].id',

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
 import { manualClock } from '@litebus/conformance'
 import { silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../support/services/index.ts'
 import { hour, parent, type Flow } from '../../../support/storages/workflow-service.ts'
@@ -44,7 +44,7 @@ async function afterDeployment(first: Flow, second: Flow) {
     /** The steps that `doctor` names, after the instance has announced itself again. */
     async blamed() {
       for (let n = 0; n < 6; n++) await clock.advance(10_000)
-      const findings = await createServiceOperations({ storage, logger }).doctor()
+      const findings = await createOperations({ storage, logger }).doctor()
       return findings.flatMap(({ problem }) => /without the stored step "(\w+)"/u.exec(problem)?.[1] ?? [])
     },
   })

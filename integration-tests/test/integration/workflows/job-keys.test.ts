@@ -2,7 +2,6 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { reject, silentLogger as logger } from '@litebus/core'
-import { createSignals } from '@litebus/operations/internal'
 import {
   by,
   child,
@@ -15,6 +14,7 @@ import {
   type Flow,
 } from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { signalsOf } from '../../../support/operations/one-action.ts'
 
 const waits: Flow = ({ receive }) => receive('answer', note, { timeoutMs: hour })
 const got = (payload: unknown) => succeeded({ state: 'received', payload })
@@ -114,7 +114,7 @@ describe.each(storageKinds)('a job in %s', (kind) => {
 
   it('keeps a signal of an operator as a dead letter, on request', async () => {
     await using letter = await deadLetter()
-    const signals = createSignals({
+    const signals = signalsOf({
       storage: letter.bus.storage,
       logger,
       principal: 'on-call',

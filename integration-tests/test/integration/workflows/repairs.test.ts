@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { defineHandler, defineJob, reject } from '@litebus/core'
-import type { StepRerunRequest } from '@litebus/operations/internal'
+import type { StepRerunRequest } from '@litebus/operations'
 import {
   by,
   child,

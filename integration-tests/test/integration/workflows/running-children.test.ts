@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, isStepError, sendSignal, type BusOptions } from '@litebus/bus'
 import { defineHandler, defineJob, reject, silentLogger as logger, type HandlerContext } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { until } from '../../../support/services/index.ts'
 import { by, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -75,7 +75,7 @@ async function checkout(
   const paymentId = String((await storage.inbox.steps.read(id)).find((one) => one.children)?.children?.[0])
   return Object.assign(scope, {
     ...{ bus, id, job, effects, errors, finish, paymentId },
-    operations: createServiceOperations({ storage, logger, principal: 'on-call' }),
+    operations: createOperations({ storage, logger, principal: 'on-call' }),
     ended: () => job.wait({ timeoutMs: 20_000 }),
     aborted: () => until(() => effects.includes('aborted')),
   })

@@ -3,7 +3,6 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, partitionedStorage, sendSignal, waitForProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, retry, silentLogger as logger } from '@litebus/core'
-import { createReruns } from '@litebus/operations'
 import { z } from 'zod'
 import {
   by,
@@ -16,6 +15,7 @@ import {
   workflow,
 } from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { rerunsOf } from '../../../support/operations/one-action.ts'
 
 const amount = defineContract({ name: 'amount', version: 1, schema: z.number() })
 const waiting = workflow(({ receive }) => receive('answer', note, { timeoutMs: hour }))
@@ -217,7 +217,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
       got('secret'),
       [{ value: expect.not.stringContaining('"body"') }],
     ])
-    const { count } = await createReruns({
+    const { count } = await rerunsOf({
       principal: 'on-call',
       credentials: { application: ['app'] },
       storage: bus.storage,

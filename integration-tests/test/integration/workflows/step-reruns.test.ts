@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, reject } from '@litebus/core'
-import type { StepRerunRequest } from '@litebus/operations/internal'
+import type { StepRerunRequest } from '@litebus/operations'
 import {
   by,
   child,

@@ -3,7 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, defineWorkflow, partitionedStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, postpone, retry, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { eventually } from '../../../support/services/index.ts'
 import {
   by,
@@ -266,7 +266,7 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
       await using bus = await createTestBus({ storage, handlers: [handler] })
       const { id } = await bus.deliver(parent, 1, { tenantId: 'acme' })
       expect(await bus.jobOf(parent, id).status()).toMatchObject(succeeded(succeeded('east')))
-      const details = await createServiceOperations({ storage, logger }).message('inbox', id)
+      const details = await createOperations({ storage, logger }).message('inbox', id)
       expect(details?.steps).toMatchObject([{ name: 'one' }, { name: 'two' }])
       expect(details?.caused.items.filter(({ axis }) => axis === 'inbox')).toMatchObject([
         { partition: 'east' },

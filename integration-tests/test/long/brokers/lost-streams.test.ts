@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, startTcpProxy, until } from '../../../support/services/index.ts'
@@ -15,7 +15,7 @@ async function expectRecovery(load: Load, stream: string, firstKept: number): Pr
   await until(() => load.published() > firstKept + 100, { expectation: 'more events', timeoutMs: 90_000 })
   await load.end()
   await load.expectHandled(firstKept, load.published())
-  const operations = createServiceOperations({ storage: load.publisher.storage })
+  const operations = createOperations({ storage: load.publisher.storage })
   expect(JSON.stringify(await operations.doctor())).toContain(`has lost the stream ${stream}`)
   const replay = await operations.replay({ toAll: true, streams: [stream], actor: 'test', reason: 'loss' })
   expect(replay).toMatchObject({ isFinished: true, blocked: 0 })

@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { createConsole } from '@litebus/console'
 import { defineContract, defineHandler, reject, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { citusStorage } from '@litebus/storage-citus'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
@@ -69,7 +69,7 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       await bus.schedule(task, 'later', { tenantId, key: 'k', afterMs: 600_000 })
       await bus.publish(placed, 'event', { tenantId })
     }
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       principal: 'on-call',
       credentials: { application: ['app'] },

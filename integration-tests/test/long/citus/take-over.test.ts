@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import { createBus, type BusStorage, type PartitionedStorage } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, reject, silentLogger as logger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
@@ -48,7 +48,7 @@ function openShop(storage: Storage, { broker = memoryBroker(), isBroken = false 
     ],
   })
   const operations = () =>
-    createServiceOperations({
+    createOperations({
       storage: bus.storage,
       principal: 'on-call',
       credentials: { application: ['app'] },

@@ -7,7 +7,7 @@ import {
   defineTransactionalHandler,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { createOutbox } from '@litebus/outbox'
 import { readSaga } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
@@ -145,7 +145,7 @@ await describeWithServices('on Citus', ['startCitus'], ({ startCitus }) => {
         },
         { expectation: 'the start, the report and the timeout' },
       )
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage,
       principal: 'on-call',
       credentials: { application: ['app'] },

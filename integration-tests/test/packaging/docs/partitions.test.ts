@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineHandler, defineJob, postpone } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import {
@@ -79,7 +79,7 @@ async function beginWork(shop: Shop, first: Bus, tenants: readonly string[]) {
     { expectation: 'the keys to be blocked' },
   )
   return async (bus: Bus): Promise<void> => {
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     shop.failing.clear()
     await shop.run(`litebus redrive --all --reason fixed --no-stages --confirm ${String(count)}`)
     for (const { tenantId, messageId } of known) {
@@ -202,7 +202,7 @@ it('splits a store, also after mistakes and interruptions, and loses or repeats 
   expect(await split(shop)).toMatchObject(refusal('split already', 0))
 
   const bus = await shop.start()
-  const operations = createServiceOperations({ storage: bus.storage })
+  const operations = createOperations({ storage: bus.storage })
   expect((await operations.sagas()).items.map(({ partition }) => partition).sort()).toEqual([
     'eu',
     'us',
@@ -373,7 +373,7 @@ it('restores one partition, and repeats nothing in the other', async () => {
     await eventually(
       async () => {
         expect(shop.handled.filter((one) => one.endsWith(text))).toHaveLength(2)
-        expect((await createServiceOperations({ storage: bus.storage }).messages()).items).toEqual([])
+        expect((await createOperations({ storage: bus.storage }).messages()).items).toEqual([])
       },
       { expectation: 'both tenants to handle the event' },
     )

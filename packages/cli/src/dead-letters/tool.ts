@@ -1,13 +1,13 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
-import { createServiceOperations, type ServiceOperations } from '@litebus/operations'
+import type { Operations } from '@litebus/operations'
 import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { sessionOf } from '../catalog.ts'
 import { openQueueBrokers } from '../connections.ts'
 import { openStorage, type OpenStorage } from '../storages.ts'
-import { credentialsOf, type Settings } from '../settings.ts'
+import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { loadEncryption } from '../load-encryption.ts'
+import { openOperations } from '../operations/options.ts'
 
 interface Progress {
   isPurge: boolean
@@ -23,7 +23,7 @@ export interface OpenTool extends AsyncDisposable {
   /** To be called after an empty plan. An earlier run may have done the work, without reaching a synchronous standby. */
   readonly awaitStandby: () => Promise<void>
   /** Undefined without a database. */
-  readonly operations: ServiceOperations | undefined
+  readonly operations: Operations | undefined
   /** Host, port and name of the database; undefined if it could not be reached. */
   readonly address: string | undefined
   /** All configured places. */
@@ -78,15 +78,7 @@ export async function openTool(
         terminal.err(plain(line))
       },
     }
-    const operations =
-      storage &&
-      createServiceOperations({
-        storage,
-        places,
-        logger,
-        ...credentialsOf(settings),
-        ...(await loadEncryption(settings)),
-      })
+    const operations = storage && (await openOperations({ storage, settings }, { places, logger }))
     const audit = storage?.redriveAudit ?? memoryAudit()
     if (storage === undefined) {
       const onKafka = transports.some(({ system }) => system === 'kafka')

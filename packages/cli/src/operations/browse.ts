@@ -1,6 +1,6 @@
 import { pausedContractsOf } from '@litebus/core/internal'
-import type { MessageSelection, PageRequest, ServiceOperations, WorkCount } from '@litebus/operations'
-import { createStepQueries, describeGaps } from '@litebus/operations/internal'
+import type { MessageSelection, PageRequest, Operations, WorkCount } from '@litebus/operations'
+import { describeGaps } from '@litebus/operations/internal'
 import { countCell } from '../count-cell.ts'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'
@@ -9,11 +9,10 @@ import { limitColumns } from './limits.ts'
 import { explainedColumns, stateNames } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
-import { operationsOptionsOf } from './options.ts'
 import { unknownHandlerName } from './steps.ts'
 import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
-type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
+type Field = Parameters<Operations['counts']>[0]
 
 function noMatchFor({ state, outcome, step }: MessageSelection): string {
   if (state === 'succeeded' && step !== undefined)
@@ -82,9 +81,7 @@ async function counts(
   by: Field,
   selection: MessageSelection,
 ): Promise<void> {
-  const items = await (by === 'step'
-    ? createStepQueries(await operationsOptionsOf(invocation)).counts(selection)
-    : invocation.operations.counts(by, selection))
+  const items = await invocation.operations.counts(by, selection)
   const atNoStep = by === 'step' && !invocation.json ? await countAtNoStep(invocation, selection, items) : []
   const labels = new Map(by === 'state' ? Object.entries(stateNames) : [['', "''"]])
   printPage(

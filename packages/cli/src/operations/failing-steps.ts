@@ -1,10 +1,8 @@
 /* Finds the steps that fail in many workflows. Such workflows count as waiting, so no stall and no dead letter reveals them. */
 import type { ExplainedMessage } from '@litebus/operations'
-import { createStepQueries } from '@litebus/operations/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
-import { operationsOptionsOf } from './options.ts'
 
 /** A busy service always has single retries. */
 const minWorkflows = 3
@@ -27,7 +25,7 @@ export async function findFailingSteps(invocation: Invocation): Promise<FailingS
   const { operations } = invocation
   const { retryingSteps = 0 } = await operations.overview()
   if (retryingSteps < minWorkflows) return []
-  const counts = await createStepQueries(await operationsOptionsOf(invocation)).counts({ activity: 'retry' })
+  const counts = await invocation.operations.counts('step', { activity: 'retry' })
   const failing: FailingStep[] = []
   for (const { name: step, count } of counts.filter((one) => one.count >= minWorkflows).slice(0, maxSteps)) {
     const { items } = await operations.messages({ activity: 'retry', step, limit: sampleSize })

@@ -1,11 +1,4 @@
-import type {
-  LimitOperations,
-  OperationsStorage,
-  Page,
-  PageRequest,
-  RecoveryOperations,
-  ServiceOperations,
-} from '@litebus/operations'
+import type { OperationsStorage, Page, PageRequest, Operations } from '@litebus/operations'
 import type { Flags } from '../command-line.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, plain, table, type Column, type Terminal } from '../terminal.ts'
@@ -13,7 +6,7 @@ import { json as toJson, plain, table, type Column, type Terminal } from '../ter
 /** An open service. */
 export interface Service {
   readonly storage: OperationsStorage
-  readonly operations: ServiceOperations & LimitOperations & RecoveryOperations
+  readonly operations: Operations
   /** The options with which a suggested command selects this service. */
   readonly scope: Flags
 }

@@ -1,10 +1,6 @@
 /* Waits for the rows of a new job. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import {
-  createServiceOperations,
-  type ServiceOperations,
-  type ServiceOperationsOptions,
-} from '@litebus/operations'
+import type { Operations } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { escaped, plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
@@ -23,11 +19,10 @@ export interface JobOutcome {
 
 /** Resolves when all rows have ended, or after `limitMs`. */
 export async function awaitJobs(
-  options: ServiceOperationsOptions,
+  operations: Operations,
   ids: readonly string[],
   limitMs: number,
 ): Promise<readonly JobOutcome[]> {
-  const operations = createServiceOperations(options)
   const deadline = performance.now() + limitMs
   for (;;) {
     const outcomes = await Promise.all(ids.map((id) => outcomeOf(operations, id)))
@@ -37,7 +32,7 @@ export async function awaitJobs(
   }
 }
 
-async function outcomeOf(operations: ServiceOperations, id: string): Promise<JobOutcome> {
+async function outcomeOf(operations: Operations, id: string): Promise<JobOutcome> {
   const { message, job } = (await operations.message('inbox', id)) ?? {}
   if (message === undefined) return { id, state: 'unknown' }
   if (job?.movedTo !== undefined) return outcomeOf(operations, job.movedTo)

@@ -6,7 +6,7 @@ import type {
   MessageSummary,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry, createStepQueries } from '@litebus/operations/internal'
+import { nameOfEntry } from '@litebus/operations/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -16,7 +16,6 @@ import { fullPage, printPage, timeOf, type Invocation, type Service } from './in
 import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor, offersRedrive } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
-import { operationsOptionsOf } from './options.ts'
 import { signalCommands, stepLines } from './steps.ts'
 
 interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'result'> {
@@ -119,7 +118,7 @@ export async function show(
         definedOptions<Pick<Shown, 'progress' | 'result'>>({ progress, result })),
       ...(options.values === true &&
         axis === 'inbox' && {
-          values: await createStepQueries(await operationsOptionsOf(invocation)).values(id),
+          values: await operations.stepValues(id),
         }),
       commands,
       headers: options.headers === true ? headers : undefined,

@@ -1,11 +1,11 @@
 import { pathToFileURL } from 'node:url'
-import { silentLogger, type MessageContract } from '@litebus/core'
+import type { MessageContract } from '@litebus/core'
 import { isEncrypted } from '@litebus/core/internal'
-import { createServiceOperations, type MessageDetails } from '@litebus/operations'
+import type { MessageDetails } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
 import { tellRefused } from '../dead-letters/plans.ts'
-import { credentialsOf, withoutBrokers } from '../settings.ts'
+import { withoutBrokers } from '../settings.ts'
 import { escaped, json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { lossOf } from './audit.ts'
@@ -16,7 +16,7 @@ import { perform, type ActionOptions } from './perform.ts'
 import { offersRedrive } from './remedies.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
 import { planAfterCorrection, stepRequestOf, type StepOptions } from './step-reruns.ts'
-import { loadEncryption } from '../load-encryption.ts'
+import { openOperations } from './options.ts'
 
 interface CorrectOptions extends ActionOptions, StepOptions, Pick<SelectionOptions, 'outbox'> {
   readonly file: string
@@ -84,16 +84,10 @@ function jsonTextOf(bytes: Uint8Array): string | undefined {
 
 /** Replaces a payload, and redrives its dead letter on request. Returns whether both succeeded. */
 export async function correct(invocation: Invocation<CorrectOptions>): Promise<boolean> {
-  const { storage, settings, options, terminal, json } = invocation
+  const { settings, options, terminal, json } = invocation
   const { axis, id, contractName, state } = (await messageOf(invocation)).message
   const { body, contracts } = await readPayloadFiles(options, contractName)
-  const operations = createServiceOperations({
-    storage,
-    contracts,
-    logger: silentLogger,
-    ...credentialsOf(settings),
-    ...(await loadEncryption(settings)),
-  })
+  const operations = await openOperations(invocation, { contracts })
   const ofStep = stepRequestOf(options)
   if (ofStep === undefined && (options.send ?? options.sendNothing ?? options.renew) !== undefined)
     throw new UsageError(

@@ -36,23 +36,23 @@ export function guarded(command: Command): Command {
   )
 }
 
-const effects: Readonly<
-  Record<Action['action'] | 'rerun' | 'stepRerun' | 'signal', readonly [noun: string, participle: string]>
-> = {
-  runNow: ['message', 'made due'],
-  rerun: ['message', 'queued again'],
-  signal: ['signal', 'sent'],
-  stepRerun: ['workflow', 'rerun from that step'],
-  cancel: ['message', 'cancelled'],
-  skip: ['dead letter', 'skipped'],
-  purge: ['message', 'deleted'],
-  correct: ['payload', 'replaced'],
-  moveTimer: ['timer', 'moved'],
-  cancelTimer: ['timer', 'deleted'],
-  endSaga: ['instance', 'ended'],
-  runSchedule: ['run', 'requested'],
-  unsubscribe: ['message', 'set aside, and the subscription removed'],
-}
+const effects: Readonly<Record<Action['action'] | 'stepRerun', readonly [noun: string, participle: string]>> =
+  {
+    runNow: ['message', 'made due'],
+    rerun: ['message', 'queued again'],
+    signal: ['signal', 'sent'],
+    send: ['job', 'stored'],
+    stepRerun: ['workflow', 'rerun from that step'],
+    cancel: ['message', 'cancelled'],
+    skip: ['dead letter', 'skipped'],
+    purge: ['message', 'deleted'],
+    correct: ['payload', 'replaced'],
+    moveTimer: ['timer', 'moved'],
+    cancelTimer: ['timer', 'deleted'],
+    endSaga: ['instance', 'ended'],
+    runSchedule: ['run', 'requested'],
+    unsubscribe: ['message', 'set aside, and the subscription removed'],
+  }
 
 /** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out, or an id has selected nothing. */
 export function perform(

@@ -1,5 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { createSends, type SendRequest, type SendsOptions } from '@litebus/operations'
+import type { SendRequest } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
 import { confirmCount } from '../confirmation.ts'
@@ -10,7 +10,7 @@ import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { awaitJobs, printOutcomes } from './job-outcomes.ts'
-import { operationsOptionsOf } from './options.ts'
+import { openOperations } from './options.ts'
 import { readPayloadFile } from './payload-file.ts'
 import { importContracts } from './payloads.ts'
 import { approvalOf, type ActionOptions } from './perform.ts'
@@ -58,18 +58,18 @@ export async function send(invocation: Invocation<SendOptions>): Promise<boolean
   return withSendingBus(options.bus, async (ofBus) => {
     const contracts =
       options.contracts === undefined ? [] : await importContracts(options.contracts, contract)
-    return perform(invocation, request, { ...(await operationsOptionsOf(invocation)), ...ofBus, contracts })
+    return perform(
+      { ...invocation, operations: await openOperations(invocation, { ...ofBus, contracts }) },
+      request,
+    )
   })
 }
 
-async function perform(
-  invocation: Invocation<SendOptions>,
-  request: SendRequest,
-  { bus, ...ofOperations }: SendsOptions,
-): Promise<boolean> {
-  const { options, settings, terminal, json } = invocation
-  const sends = createSends({ ...ofOperations, bus })
-  const plan = await sends.preview(request).catch((error: unknown) => explainLostQuotes(error, request))
+async function perform(invocation: Invocation<SendOptions>, request: SendRequest): Promise<boolean> {
+  const { operations, options, settings, terminal, json } = invocation
+  const plan = await operations
+    .preview({ action: 'send', ...request })
+    .catch((error: unknown) => explainLostQuotes(error, request))
   const intent =
     plan.count === 0 ? 'No job would be stored, since it exists already.' : '1 job would be stored.'
   if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
@@ -84,7 +84,7 @@ async function perform(
   // A script that repeats its send confirms 1 each time.
   const count = options.confirm === plan.count ? plan.count : 1
   await confirmCount(terminal, { count, confirm: options.confirm, purpose: 'confirm' })
-  const result = await sends.act({ ...request, version: plan.version }, approval)
+  const result = await operations.act({ action: 'send', ...request, version: plan.version }, approval)
   for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
   if (options.wait === undefined) {
@@ -93,7 +93,7 @@ async function perform(
   }
   // The id is printed first, since the wait may be interrupted.
   terminal[json ? 'err' : 'out'](result.id)
-  const outcomes = await awaitJobs(ofOperations, result.ids, options.wait * 1000)
+  const outcomes = await awaitJobs(operations, result.ids, options.wait * 1000)
   if (json) terminal.out(toJson({ ...result, outcomes }))
   else printOutcomes(invocation, outcomes)
   return outcomes.every(({ state }) => state === 'succeeded')

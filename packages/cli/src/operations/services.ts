@@ -1,5 +1,5 @@
 import { silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { flagOf, installationsOf, placeOf } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
 import { isMysqlUrl, selectorOf } from '../database-url.ts'
@@ -57,7 +57,7 @@ async function openServices(
       const selection = { service, [flagOf(source.settings)]: service === undefined && place }
       services.set(services.has(name) ? `${name} (${String(services.size + 1)})` : name, {
         storage,
-        operations: createServiceOperations({ storage, logger: silentLogger, ...encryption }),
+        operations: createOperations({ storage, logger: silentLogger, ...encryption }),
         scope: { ...source.scope, ...(exported === undefined && selection) },
       })
     }

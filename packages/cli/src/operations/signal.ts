@@ -1,8 +1,8 @@
-import { isPadded, createSignals } from '@litebus/operations/internal'
+import { isPadded } from '@litebus/operations/internal'
 import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
-import { operationsOptionsOf } from './options.ts'
+import { openOperations } from './options.ts'
 import { messageOf, readPayloadFiles } from './payloads.ts'
 import { performWith, type ActionOptions } from './perform.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
@@ -28,16 +28,16 @@ export async function sendSignal(invocation: Invocation<SignalOptions>): Promise
         plain(`Warning: --${name} ${JSON.stringify(options[name])} begins or ends with white space.`),
       )
   const { body, contracts } = await readPayloadFiles(options, signal)
-  const signals = createSignals({ ...(await operationsOptionsOf(invocation)), contracts })
+  const operations = await openOperations(invocation, { contracts })
   const isLoneId =
     args.length === 1 && Object.keys(criteriaOf(options, { ...terminal, err: () => undefined })).length === 0
   const request = {
     ...(isLoneId ? { id: (await messageOf(invocation)).message.id } : await selectionOf(invocation)),
-    ...{ signal, version, body, keepIfFailed },
+    ...{ action: 'signal' as const, signal, version, body, keepIfFailed },
   }
-  const plan = await signals.preview(request)
+  const plan = await operations.preview(request)
   const { count, hasAllIds } = await performWith(invocation, 'signal', Promise.resolve(plan), (approval) =>
-    signals.act(isLoneId && plan.step !== '' ? { ...request, step: plan.step } : request, approval),
+    operations.act(isLoneId && plan.step ? { ...request, step: plan.step } : request, approval),
   )
   return hasAllIds && (options.dryRun === true || count >= plan.count)
 }

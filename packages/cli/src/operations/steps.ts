@@ -1,5 +1,4 @@
-import type { MessageDetails, StepSummary } from '@litebus/operations'
-import type { StepQueries } from '@litebus/operations/internal'
+import type { MessageDetails, StepSummary, Operations } from '@litebus/operations'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain, table, type Column, type Terminal } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
@@ -21,7 +20,7 @@ export const unknownHandlerName =
 /** The lines of `show` for the steps of a workflow. A table would cut errors and values off. */
 export function stepLines(
   { steps, assumesHandlerName }: { readonly [Name in 'steps' | 'assumesHandlerName']: MessageDetails[Name] },
-  values: Awaited<ReturnType<StepQueries['values']>> | undefined,
+  values: Awaited<ReturnType<Operations['stepValues']>> | undefined,
   terminal: Terminal,
 ): string[] {
   if (steps === undefined) return []

@@ -2,7 +2,7 @@ import { actionPermissions, type Action } from '@litebus/operations'
 import type { Permissions } from '../http/access.ts'
 
 /** The name of an action, which is also that of its route. */
-export type ActionName = Action['action'] | 'rerun'
+export type ActionName = Exclude<Action['action'], 'signal' | 'send'>
 
 interface Wording {
   readonly label: string

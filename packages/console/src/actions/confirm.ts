@@ -1,5 +1,4 @@
-import type { Action, MessageSelection, Reruns } from '@litebus/operations'
-import type { StepRerunPlan } from '@litebus/operations/internal'
+import type { Action } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
 import {
@@ -29,7 +28,7 @@ import { stepChoicePage, unchosenStep } from './step-choice.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
 
 type Name = Exclude<ActionName, 'correct'>
-type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rerun' } & MessageSelection)
+type Request = Exclude<Action, { action: 'correct' | 'signal' | 'send' }>
 
 /** Shows what an action would do, with the form that confirms it. */
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
@@ -39,13 +38,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   if (ofStep?.fromStep === unchosenStep) return stepChoicePage(visit)
-  const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
-    request.action !== 'rerun'
-      ? operations.preview(request)
-      : ofStep
-        ? visit.stepReruns.preview(ofStep)
-        : visit.reruns.preview(rerunOf(query))
-  const plan = await read(preview)
+  const plan = await read(operations.preview(request))
   const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = plan
   const relatives = plan.relatives ?? 0
   // The audit counts the child jobs too, so every page does.
@@ -94,16 +87,7 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
   const approval = await approvalOf(name, visit, form)
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
-  const ofStep = stepRerunOf(query)
-  const {
-    count,
-    cleaningUp,
-    relatives = 0,
-  } = await (request.action !== 'rerun'
-    ? operations.act(request, approval)
-    : ofStep
-      ? visit.stepReruns.act(ofStep, approval)
-      : visit.reruns.act(rerunOf(query), approval))
+  const { count, cleaningUp, relatives = 0 } = await operations.act(request, approval)
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
   const missed = (approval.limit ?? count) - count
@@ -144,6 +128,7 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   if (action === 'endSaga') return { action, saga, key, tenant }
   if (action === 'runSchedule') return { action, name, again: query.get('again') === 'on' || undefined }
   if (action === 'unsubscribe') return { action, contract, group }
+  if (action === 'rerun') return { action, ...(stepRerunOf(query) ?? rerunOf(query)) }
   if (action === 'cancel' && query.has('no-cleanup'))
     return { action, ...readSelection(query), cleanup: false }
   return { action, ...readSelection(query) }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { isLiteBusError } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
-import type { MessageSummary, SendableContract, Sends } from '@litebus/operations'
+import type { MessageSummary, SendableContract } from '@litebus/operations'
 import { HttpError, messageOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import {
@@ -32,13 +32,8 @@ interface Original {
 }
 
 /** Whether the console has `allowSend`, and the user may change things. */
-export function maySend({ sends, access }: Visit): boolean {
-  return sends !== undefined && access.permissions.includes('act')
-}
-
-function sendsOf({ sends }: Visit): Sends {
-  if (sends === undefined) throw new HttpError(404, 'This page does not exist.')
-  return sends
+export function maySend({ allowSend, access }: Visit): boolean {
+  return allowSend && access.permissions.includes('act')
 }
 
 /** The button on the page of a message. Its form shows the payload. */
@@ -56,7 +51,7 @@ export function copyLink(visit: Visit, { axis, id, bytes, contractName }: Messag
 /** The list of contracts or, for one of them, the form of a new job. */
 export async function sendPage(visit: Visit): Promise<View> {
   const { query, read, operations } = visit
-  const contracts = await read(sendsOf(visit).contracts())
+  const contracts = await read(operations.sendableContracts())
   const original = await readOriginal(visit)
   const name = original?.message.contractName ?? query.get('contract')
   if (name === null) return { heading, content: contractList(contracts) }
@@ -198,7 +193,7 @@ function form(visit: Visit, contract: SendableContract, original: Original | und
 
 /** Stores the job, and leads to its page. */
 export async function confirmSend(visit: Visit, fields: URLSearchParams): Promise<string> {
-  const sends = sendsOf(visit)
+  const { operations } = visit
   const textOf = (name: string): string | undefined => fields.get(name) || undefined
   const [messageId, version, delay] = ['id', 'version', 'delay'].map(textOf)
   if (messageId === undefined) throw new HttpError(400, 'Open the form first. Nothing was changed.')
@@ -206,9 +201,9 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
     throw new HttpError(400, 'Give the delay as a whole number of seconds. Nothing was changed.')
   const approval = { actor: visit.access.actor, reason: reasonOf(fields) }
   const copy = visit.query.get('copy')
-  const copied =
-    copy === null ? undefined : (await visit.read(visit.operations.message('inbox', copy)))?.message
+  const copied = copy === null ? undefined : (await visit.read(operations.message('inbox', copy)))?.message
   const request = {
+    action: 'send' as const,
     contract: visit.query.get('contract') ?? '',
     version: version === undefined ? undefined : Number(version),
     body: fields.get('body') ?? '',
@@ -220,7 +215,9 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   }
   // An error never quotes a payload, but its author may see what the schema says.
   const explain = async (error: unknown): Promise<never> => {
-    const issues = isLiteBusError(error, 'PAYLOAD_INVALID') ? await sends.issues(request).catch(() => []) : []
+    const issues = isLiteBusError(error, 'PAYLOAD_INVALID')
+      ? await operations.payloadIssues(request).catch(() => [])
+      : []
     throw issues.length === 0 ? error : new HttpError(400, [messageOf(error), ...issues].join('\n'))
   }
   const doubt = doubtOf(fields, [
@@ -232,10 +229,10 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   ])
   if (doubt !== undefined) {
     // Nobody should be asked to insist on a job that is refused anyway.
-    await visit.read(sends.preview(request)).catch(explain)
+    await visit.read(operations.preview(request)).catch(explain)
     throw doubt
   }
-  const { id, count, existing } = await sends.act(request, approval).catch(explain)
+  const { id, count, existing } = await operations.act(request, approval).catch(explain)
   const comparison = existing?.payload === 'same' ? undefined : existing?.payload
   return urlOf('message', { axis: 'inbox', id, existed: comparison ?? (count === 0 ? '' : undefined) })
 }

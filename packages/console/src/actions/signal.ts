@@ -59,7 +59,10 @@ export async function signalPage(visit: Visit): Promise<View> {
 /** Sends the signal, if its step still waits. */
 export async function confirmSignal(visit: Visit, form: URLSearchParams): Promise<string> {
   const request = { ...addressOf(visit), ...payloadOf(form) }
-  const { count } = await visit.signals.act(request, { actor: visit.access.actor, reason: reasonOf(form) })
+  const { count } = await visit.operations.act(
+    { action: 'signal', ...request },
+    { actor: visit.access.actor, reason: reasonOf(form) },
+  )
   if (count === 0)
     throw new HttpError(409, 'This step has its signal already, or its job has ended. Nothing was changed.')
   return urlOf('message', { axis: 'inbox', id: request.id })
@@ -73,9 +76,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
   const plan =
     signal === undefined
       ? undefined
-      : await visit.read(
-          visit.uncheckedSignals.preview({ ...selection, signal, keepIfFailed, body: 'null', version: 1 }),
-        )
+      : await visit.read(visit.operations.preview({ action: 'signal', ...selection, signal, keepIfFailed }))
   if (plan !== undefined) await requireOperator(visit)
   const query = new URLSearchParams(visit.query)
   query.set('signal', signal ?? '')
@@ -100,8 +101,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
             ),
           ),
         },
-        // That note is about the placeholder of the preview, and not about the payload of the form.
-        plan?.notes.filter((note) => !note.startsWith('Only the JSON syntax')) ?? [],
+        plan?.notes ?? [],
       ),
       plan !== undefined &&
         plan.count > 0 &&
@@ -120,8 +120,14 @@ export async function signalsPage(visit: Visit): Promise<View> {
 export async function confirmSignals(visit: Visit, form: URLSearchParams): Promise<string> {
   const approval = await approvalOf('signal', visit, form)
   const { signal } = addressOf(visit)
-  const { count } = await visit.signals.act(
-    { ...readSelection(visit.query), ...payloadOf(form), signal, keepIfFailed: keepsIfFailed(visit) },
+  const { count } = await visit.operations.act(
+    {
+      action: 'signal',
+      ...readSelection(visit.query),
+      ...payloadOf(form),
+      signal,
+      keepIfFailed: keepsIfFailed(visit),
+    },
     approval,
   )
   if (count === 0)

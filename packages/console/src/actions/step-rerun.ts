@@ -1,6 +1,5 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
-import type { MessageSummary } from '@litebus/operations'
-import type { PlannedStep, StepRerunRequest } from '@litebus/operations/internal'
+import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
 import { button, buttons, card, link, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'

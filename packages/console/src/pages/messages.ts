@@ -51,10 +51,8 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const [{ items, next, coverage }, counts] = await Promise.all([
     visit.read(operations.messages({ ...selection, ...requestedPage(visit) })),
     by &&
-      partOf(
-        'The counts',
-        visit.read(by === 'step' ? visit.steps.counts(selection) : operations.counts(by, selection)),
-        (found) => countLinks(page, found, by, selection),
+      partOf('The counts', visit.read(operations.counts(by, selection)), (found) =>
+        countLinks(page, found, by, selection),
       ),
   ])
   const nearby =

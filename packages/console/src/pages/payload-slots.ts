@@ -47,9 +47,9 @@ export function payloadStartSource(items: readonly ExplainedMessage[]): Content 
   )
 }
 
-export async function payloadStartSlots({ query, lists, read }: Visit): Promise<Slots> {
+export async function payloadStartSlots({ query, operations, read }: Visit): Promise<Slots> {
   const axis = storeOf(query.get('axis'))
-  const starts = await read(lists.payloadStarts(axis, query.get('ids')?.split(' ') ?? []))
+  const starts = await read(operations.payloadStarts(axis, query.get('ids')?.split(' ') ?? []))
   return new Map(
     starts.map((start) => [
       nameOf(start),

@@ -78,7 +78,7 @@ export function stateTabs(page: string, selection: MessageSelection, listed: Bou
 }
 
 /** Counts one tab after another, which leaves the other connections to the lists. */
-export async function tabCountSlots({ query, lists, read }: Visit): Promise<Slots> {
+export async function tabCountSlots({ query, operations, read }: Visit): Promise<Slots> {
   const selection = readSelection(query)
   const listed = Math.max(0, Math.trunc(Number(query.get('exactly') ?? query.get('at-least'))) || 0)
   const end = performance.now() + budgetMs
@@ -87,7 +87,7 @@ export async function tabCountSlots({ query, lists, read }: Visit): Promise<Slot
     // The list may have found rows that a bounded count does not reach.
     const isListed = selectionUrl('', own) === selectionUrl('', selection)
     const known = { count: isListed ? listed : 0, isExact: isListed && query.has('exactly') }
-    const found = known.isExact || performance.now() > end ? known : await read(lists.count(own))
+    const found = known.isExact || performance.now() > end ? known : await read(operations.count(own))
     slots.set(`count ${label}`, countLabel(found.isExact || found.count > known.count ? found : known))
   }
   return slots

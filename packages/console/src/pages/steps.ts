@@ -32,7 +32,9 @@ export async function stepsSection(
 ): Promise<Content> {
   if (steps === undefined) return undefined
   const hasValues = visit.access.permissions.includes('payloads') && steps.some(({ hasValue }) => hasValue)
-  const [stored] = await Promise.allSettled([hasValues ? visit.read(visit.steps.values(message.id)) : []])
+  const [stored] = await Promise.allSettled([
+    hasValues ? visit.read(visit.operations.stepValues(message.id)) : [],
+  ])
   const values = new Map(
     stored.status === 'fulfilled' ? stored.value.map(({ step, text }) => [step, text]) : [],
   )

@@ -65,19 +65,18 @@ export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
 }
 
 async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[]; isCutOff: boolean }> {
-  const { read, steps } = visit
-  const { operations } = visit
-  const hasWorkflows = (await read(steps.counts({ state }))).length > 0
+  const { read, operations } = visit
+  const hasWorkflows = (await read(operations.counts('step', { state }))).length > 0
   const contracts = hasWorkflows ? await read(operations.counts('contract', { state })) : []
   const counts: StepCount[] = []
   const mayRetry =
     state === 'awaiting' && hasWorkflows && (await read(operations.overview())).retryingSteps !== undefined
   for (const { name: contract, count: total } of contracts.slice(0, maxContracts)) {
-    const all = await read(steps.counts({ state, contract }))
+    const all = await read(operations.counts('step', { state, contract }))
     const activity = 'retry'
     const retrying =
       mayRetry && all.length > 0 && total <= maxScanned
-        ? await read(steps.counts({ state, contract, activity }))
+        ? await read(operations.counts('step', { state, contract, activity }))
         : []
     for (const { name, count } of all) {
       const retries = Math.min(count, retrying.find((one) => one.name === name)?.count ?? 0)

@@ -2,18 +2,15 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { errorType } from '@litebus/core/internal'
 import type { Redrive } from '@litebus/redrive'
-import type { LimitOperations } from '../limits.ts'
 import type { Context, Partitioned } from '../options.ts'
-import type { RecoveryOperations } from '../replay/types.ts'
-import type { ServiceOperations } from '../service-types.ts'
-import type { Operations } from '../types.ts'
+import type { Operations } from '../operations-type.ts'
 
 type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
-type Around<T> = (name: string, call: (operations: T) => Promise<unknown>) => Promise<unknown>
+type Around = (name: string, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
 
 /** The changes that depend on what they read, and their dry runs. They reject if a partition is unavailable. */
-const strict: ReadonlySet<string> = new Set<keyof ServiceOperations | `deadLetters.${keyof Redrive}`>([
+const strict: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
   'preview',
   'act',
   'previewErasure',
@@ -27,15 +24,12 @@ const strict: ReadonlySet<string> = new Set<keyof ServiceOperations | `deadLette
 ])
 
 /** Builds operations whose calls reach all partitions, or refuse a store that is only one of several. */
-export function withPartitionFanOut<T extends Operations>(
-  context: Context,
-  build: (context: Context) => T,
-): T {
+export function withPartitionFanOut(context: Context, build: (context: Context) => Operations): Operations {
   const operations = build(context)
   const around = context.partitioned
     ? acrossPartitions(context, context.partitioned, build)
     : onSingleStore(context, operations)
-  const wrap = <TPart extends object>(partOf: (whole: T) => TPart, prefix = ''): TPart => {
+  const wrap = <TPart extends object>(partOf: (whole: Operations) => TPart, prefix = ''): TPart => {
     const methods = Object.entries(partOf(operations)).filter(([, member]) => typeof member === 'function')
     const wrapped = methods.map(([name]): [string, Method] => [
       name,
@@ -48,11 +42,11 @@ export function withPartitionFanOut<T extends Operations>(
 }
 
 /** Each call gets a context of its own, which collects the partitions that its reads have left out. */
-function acrossPartitions<T>(
+function acrossPartitions(
   { logger }: Context,
   partitioned: Partitioned,
-  build: (context: Context) => T,
-): Around<T> {
+  build: (context: Context) => Operations,
+): Around {
   const report =
     partitioned.reach.onUnavailable ??
     ((partition, error) => {
@@ -92,9 +86,7 @@ function acrossPartitions<T>(
  * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
  * into an error if the database became unavailable in between.
  */
-const changes: ReadonlySet<string> = new Set<
-  keyof (ServiceOperations & LimitOperations & RecoveryOperations) | `deadLetters.${keyof Redrive}`
->([
+const changes: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
   'act',
   'erase',
   'replay',
@@ -112,7 +104,7 @@ const changes: ReadonlySet<string> = new Set<
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows
  * each call. It costs a store that is no partition nothing, except one statement before a change after idle time.
  */
-function onSingleStore<T>({ storage: { inbox }, store }: Context, operations: T): Around<T> {
+function onSingleStore({ storage: { inbox }, store }: Context, operations: Operations): Around {
   const check = async ({ beforeChange = false, mayFail = false }): Promise<void> => {
     const { partition: record } = inbox
     const place = await (record?.readIfSeen?.({ beforeChange }) ?? record?.read())?.catch(

@@ -1,5 +1,4 @@
 import type { Replay, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
-import type { AlarmOperations } from '../alarms.ts'
 import type { AuditEntry, Page, PageRequest } from '../types.ts'
 
 /** The result of a dry run. */
@@ -53,10 +52,6 @@ export interface ReplayOperations {
   replay(request: ReplayRequest): Promise<Replay>
   /** Continues a replay where it has stopped. The audit lists the ids. */
   resumeReplay(id: string, options?: ReplayOptions): Promise<Replay>
-}
-
-/** What an operator needs after a loss, besides {@link ReplayOperations}. */
-export interface RecoveryOperations extends AlarmOperations {
   /** The replays with their progress at their last step, newest first. */
   replays(page?: PageRequest): Promise<Page<Replay>>
 }

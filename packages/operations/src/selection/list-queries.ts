@@ -2,9 +2,7 @@ import { InvalidOperationError } from '@litebus/core'
 import type { Axis, BoundedCount } from '@litebus/core/adapter'
 import { isUuid } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
-import { operationsOf } from '../operations.ts'
-import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { withPartitionFanOut } from '../partitions/coverage.ts'
+import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { countSome } from './select-messages.ts'
@@ -37,29 +35,12 @@ export interface ListQueries {
 const maxCount = 10_000
 const startBytes = 256
 
-/**
- * Creates them for one service.
- *
- * @throws OptionsError naming every fault.
- */
-export function createListQueries(options: OperationsOptions): ListQueries {
-  const queries = withPartitionFanOut(readOptions(options), (context) => ({
-    ...operationsOf(context),
-    ...queriesOf(context),
-  }))
-  return {
-    count: (selection) => queries.count(selection),
-    payloadStarts: (axis, ids) => queries.payloadStarts(axis, ids),
-  }
-}
-
-function queriesOf(context: Context): ListQueries {
+/** Creates the {@link ListQueries}. */
+export function createListQueries(context: Context): ListQueries {
   return {
     async count(selection = {}) {
       const { axis, ...criteria } = readRequest('selection', selection)
-      const counts = await inEachStore(context, async (one) => {
-        return countSome({ ...one, contracts: [] }, axis, criteria, maxCount + 1)
-      })
+      const counts = await inEachStore(context, (one) => countSome(one, axis, criteria, maxCount + 1))
       const sum = counts.reduce((total, { count }) => total + count, 0)
       return {
         count: Math.min(sum, maxCount),

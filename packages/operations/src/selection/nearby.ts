@@ -1,5 +1,6 @@
 import { definedOptions } from '@litebus/core/internal'
-import type { MessageSelection, ServiceOperations } from '../service-types.ts'
+import type { MessageSelection } from '../service-types.ts'
+import type { Operations } from '../operations-type.ts'
 import type { Selector } from './select-messages.ts'
 
 const textFields = ['orderingKey', 'tenant', 'contract', 'group'] as const
@@ -12,7 +13,7 @@ const budgetMs = 2000
  * around a value, or with a value in another field.
  */
 export async function findNearby(
-  operations: Pick<ServiceOperations, 'messages'>,
+  operations: Pick<Operations, 'messages'>,
   selection: MessageSelection,
 ): Promise<readonly MessageSelection[]> {
   const found: MessageSelection[] = []

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer'
 import { InvalidOperationError } from '@litebus/core'
 import type { Axis, ScannedPayload, WorkFilter, WorkItem } from '@litebus/core/adapter'
 import { sqlRequests, payloadOf } from '@litebus/core/internal'
-import type { ServiceContext } from '../options.ts'
+import type { Context } from '../options.ts'
 import { decodeCursor, encodeCursor } from '../pages.ts'
 import type { Page, PageRequest, PayloadCoverage } from '../types.ts'
 
@@ -21,7 +21,7 @@ const portion = 1000
 
 /** Reads a page of the messages of a filter whose payload matches. A page that is not the last can be short or empty. */
 export async function searchPayloads(
-  context: ServiceContext,
+  context: Context,
   { axis, payload, ...filter }: WorkFilter & { readonly axis: Axis; readonly payload: PayloadMatch },
   { limit, after: cursor }: PageRequest & { readonly limit: number },
 ): Promise<Page<WorkItem>> {
@@ -84,7 +84,7 @@ export function describeGaps({
 
 /** Rejects if the payload cannot be read. */
 async function hasField(
-  { cipher }: ServiceContext,
+  { cipher }: Context,
   message: NonNullable<ScannedPayload['message']>,
   { field, equals }: PayloadMatch,
 ): Promise<boolean> {

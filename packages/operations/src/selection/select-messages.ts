@@ -13,7 +13,7 @@ import type {
 import { filterOfChange, isNewestFirst, statesOfOutcomes } from '@litebus/core/internal'
 import { readSituation, reasonOf, type Situation } from '@litebus/processing/internal'
 import { noteOnOmitted } from '../families/notes.ts'
-import type { Context, ServiceContext } from '../options.ts'
+import type { Context } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
 import { inEachStore } from '../partitions/each-store.ts'
@@ -84,7 +84,7 @@ export function listsOnlyQueued(criteria: Selector): boolean {
 
 /** Reads a page of the selected messages. */
 export async function listMessages(
-  context: ServiceContext,
+  context: Context,
   axis: Axis,
   criteria: Selector,
   request: PageRequest & { readonly limit: number },
@@ -123,7 +123,7 @@ function withoutQueueScan(context: Context, situation: Situation): Situation {
 }
 
 async function listItems(
-  context: ServiceContext,
+  context: Context,
   axis: Axis,
   criteria: Selector,
   request: PageRequest & { readonly limit: number },
@@ -147,11 +147,7 @@ async function listItems(
 }
 
 /** Leaves out what is stored after its start, so that it cannot follow a flood for ever. */
-async function* scan(
-  context: ServiceContext,
-  axis: Axis,
-  criteria: Selector,
-): AsyncIterable<Page<MessageSummary>> {
+async function* scan(context: Context, axis: Axis, criteria: Selector): AsyncIterable<Page<MessageSummary>> {
   let after: string | undefined
   const end = (await context.timers.state()).now + 1
   const before = new Date(Math.min(criteria.before?.getTime() ?? end, end))
@@ -180,7 +176,7 @@ function withAndOnlyCancelled({
 
 /** The 100 largest counts of the selected messages. */
 export async function countMessages(
-  context: ServiceContext,
+  context: Context,
   axis: Axis,
   criteria: Selector,
   by: Parameters<WorkStore['count']>[2] | 'step',
@@ -216,7 +212,7 @@ export async function countMessages(
 
 /** Counts the selected messages among `maxRows` rows, or among fewer if the store cannot apply all criteria. */
 export async function countSome(
-  context: ServiceContext,
+  context: Context,
   axis: Axis,
   criteria: Selector,
   maxRows: number,
@@ -262,7 +258,7 @@ export interface ChangeFilters {
 }
 
 /** Translates the selection of a change. */
-export async function filtersOf(context: ServiceContext, change: MessageChange): Promise<ChangeFilters> {
+export async function filtersOf(context: Context, change: MessageChange): Promise<ChangeFilters> {
   const { action, axis } = change
   const criteria: Selector = filterOfChange(change)
   if (!needsScan(criteria)) {
@@ -306,7 +302,7 @@ export async function select(
 ): Promise<Selected> {
   const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }
   let count = 0
-  for await (const { items, coverage } of scan({ ...context, contracts: [] }, axis, criteria)) {
+  for await (const { items, coverage } of scan(context, axis, criteria)) {
     // A script that cancels or purges by an error must not begin to reach workflows that are still trying.
     const wanted = items.filter(
       ({ failures }) => criteria.activity === 'retry' || hasError(criteria.error, failures.at(-1)),

@@ -13,7 +13,7 @@ import type { NewMessage, ServiceInstance, SubscriptionSnapshot } from '@litebus
 import { copyForGroup, sagaPrefix } from '@litebus/core/internal'
 import { createMessageWriter, cipherOf, internalsOf, type SendDrafts } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
-import type { SendableContract, SendsOptions } from './types.ts'
+import type { SendableContract } from './types.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
 
 /** A contract, and how its rows are built. */
@@ -41,7 +41,7 @@ const passBus = 'pass bus (--bus MODULE, the module that exports the bus)'
 /** The contracts that have a handler according to one store. */
 export async function readSources(
   context: Context,
-  { bus, contracts = [] }: Pick<SendsOptions, 'bus' | 'contracts'>,
+  { bus, contracts }: Pick<Context, 'bus' | 'contracts'>,
 ): Promise<Source[]> {
   const { subscriptions: store } = context.storage
   const instances = await context.store.instances()

@@ -1,13 +1,4 @@
-import type { ActionApproval, ActionResult, ServiceOperationsOptions } from '../service-types.ts'
-
-/** Options of {@link createSends}. */
-export interface SendsOptions extends ServiceOperationsOptions {
-  /**
-   * The service's bus, or the `MessageBusService` of NestJS. It validates and builds the rows of a new job, which `storage` then
-   * writes. It need not be started. @defaultValue the rows are built from what the running instances report
-   */
-  readonly bus?: { readonly send: unknown } | undefined
-}
+import type { ActionPlan, ActionResult } from '../actions/types.ts'
 
 /** A job or command for the service's own handlers. */
 export interface SendRequest {
@@ -56,7 +47,7 @@ export interface ExistingJob {
 }
 
 /** What a send would store. Its `count` is 0 if the job exists already. */
-export interface SendPlan extends ActionResult {
+export interface SendPlan extends ActionPlan {
   /** The version of the contract. */
   readonly version: number
   /** The handler groups, each of which gets one row. */
@@ -65,8 +56,6 @@ export interface SendPlan extends ActionResult {
   readonly partition?: string
   /** The job that has the idempotency key already. */
   readonly existing?: ExistingJob
-  /** Why `act` would throw. */
-  readonly refusal?: string
 }
 
 /** What a send has stored. Its `count` is 0 if the job existed already. */
@@ -79,23 +68,10 @@ export interface SendResult extends ActionResult {
   readonly existing?: ExistingJob
 }
 
-/** Creates jobs by hand. A user interface must require a permission of its own for this. */
-export interface Sends {
-  /** What the schema of its contract finds wrong with a payload. Unlike errors, these texts can quote it: show them only to its author. */
-  issues(request: SendRequest): Promise<readonly string[]>
+/** What a form for a new job needs. */
+export interface SendQueries {
   /** The contracts that the service handles itself, by name. */
-  contracts(): Promise<readonly SendableContract[]>
-  /**
-   * Validates a job, and describes its rows.
-   *
-   * @throws ArgumentError or PayloadError if the contract is unknown, or the payload or an option is invalid.
-   * @throws InvalidOperationError if the rows might differ from those of `bus.send`.
-   */
-  preview(request: SendRequest): Promise<SendPlan>
-  /**
-   * Audits the job without its payload, and stores it.
-   *
-   * @throws InvalidOperationError also if the redrive guard refuses, or the key or id belongs to another job.
-   */
-  act(request: SendRequest, approval: Pick<ActionApproval, 'actor' | 'reason'>): Promise<SendResult>
+  sendableContracts(): Promise<readonly SendableContract[]>
+  /** What the schema of its contract finds wrong with a payload. Unlike errors, these texts can quote it: show them only to its author. */
+  payloadIssues(request: Pick<SendRequest, 'contract' | 'version' | 'body'>): Promise<readonly string[]>
 }

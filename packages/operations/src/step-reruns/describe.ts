@@ -11,13 +11,14 @@ import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
 import { isRenewed } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
-import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
+import type { PlannedStep, StepRerunRequest } from './types.ts'
+import type { ActionPlan } from '../actions/types.ts'
 
 /** Sums up the plans of all stores, and explains those consequences that apply. */
 export function describe(
   plans: readonly StorePlan[],
   request: StepRerunRequest,
-): Pick<StepRerunPlan, 'steps' | 'sent' | 'notes'> {
+): Required<Pick<ActionPlan, 'steps' | 'sent' | 'notes'>> {
   const { sends = [] } = request
   const rewinds = plans.flatMap((plan) => plan.rewinds)
   const sources = rewinds.map(({ rewind }) => rewind.source)

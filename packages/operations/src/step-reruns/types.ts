@@ -1,5 +1,5 @@
 import type { WorkCount } from '@litebus/core/adapter'
-import type { ActionApproval, ActionPlan, ActionResult, MessageSelection } from '../service-types.ts'
+import type { MessageSelection } from '../service-types.ts'
 
 /** Selects workflows in any state, and says how they run again. `handledFrom` and `handledBefore` apply to the step. */
 export interface StepRerunRequest extends MessageSelection {
@@ -31,24 +31,4 @@ export interface PlannedStep extends WorkCount {
   readonly kind: 'step' | 'sleep' | 'signal' | 'children'
   /** `rereads`: it waits for its former children. `undecided`: it has children, and needs `keepSteps` or `sends`. */
   readonly fate: 'repeats' | 'stays' | 'rereads' | 'undecided'
-}
-
-/** What a rerun from a step would do. */
-export interface StepRerunPlan extends ActionPlan {
-  /** The named step and the later ones. */
-  readonly steps: readonly PlannedStep[]
-  /** What the workflows have sent in all their steps, as far as it is retained. */
-  readonly sent: readonly WorkCount[]
-}
-
-/** Runs workflows again from a step. A user interface must require the permission for reruns. */
-export interface StepReruns {
-  /** Counts the workflows, and lists the steps and relatives that would change. */
-  preview(request: StepRerunRequest): Promise<StepRerunPlan>
-  /**
-   * Changes each workflow in its own transaction. Without `again`, a repeated call continues with the remaining ones.
-   *
-   * @throws InvalidOperationError if its plan has a `refusal`.
-   */
-  act(request: StepRerunRequest, approval: ActionApproval): Promise<ActionResult>
 }

@@ -5,17 +5,11 @@ import { isUnfinished, readJobs } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import { checkPayload } from '../correction.ts'
 import { noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
-import { createGuardedAction } from '../guarded-action.ts'
+import type { Planner } from '../actions/types.ts'
 import type { Context, StoreContext } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import { describeUnselected, select } from '../selection/select-messages.ts'
-import type {
-  ActionApproval,
-  ActionPlan,
-  ActionResult,
-  MessageSelection,
-  ServiceOperationsOptions,
-} from '../service-types.ts'
+import type { MessageSelection } from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
 import { throwRefusal, unmatchedOf, withRefusal } from '../plans.ts'
 
@@ -26,15 +20,15 @@ const maxBodyBytes = 1_048_576
 const limits = { count: 1000, bytes: 16 * maxBodyBytes }
 
 /** A signal for a workflow that waits for it. */
-interface SignalRequest {
+export interface SignalRequest {
   /** The id of the job. */
   readonly id: string
   /** The name of the signal's contract. */
   readonly signal: string
   /** Its version. @defaultValue the latest in `contracts`; required without one */
   readonly version?: number | undefined
-  /** Its serialized payload, of up to 1 MiB. */
-  readonly body: Uint8Array | string
+  /** Its serialized payload, of up to 1 MiB. A preview without it only finds the workflows. */
+  readonly body?: Uint8Array | string | undefined
   /** The step that must still be waiting, such as that of a preview. @defaultValue any */
   readonly step?: string
   /** Also sends it to a dead letter, which keeps it for its redrive. No step has to wait for it then. @defaultValue false */
@@ -42,27 +36,7 @@ interface SignalRequest {
 }
 
 /** The same signal for each selected workflow that waits for it. As in `messages`, `step` is their current step. */
-interface SignalSelection extends MessageSelection, Omit<SignalRequest, 'id' | 'step'> {}
-
-/** Sends signals by hand. A user interface must require a permission of its own for this. */
-export interface Signals {
-  /** Validates a signal, and names the step that would receive it. That is empty if a dead letter keeps it for a later one. */
-  preview(request: SignalRequest): Promise<ActionPlan & { readonly step: string }>
-  /**
-   * Stores the signal, and audits it without its payload. A repeat for the same wait has the count 0.
-   *
-   * @throws InvalidOperationError if no step waits for it, or the redrive guard refuses.
-   */
-  act(request: SignalRequest, approval: ActionApproval): Promise<ActionResult>
-}
-
-/** `Signals` that also take a selection. Its notes count the messages that do not wait for the signal. */
-export interface BulkSignals extends Signals {
-  /** Also counts the workflows. `step` is empty if they wait in different steps. */
-  preview(request: SignalRequest | SignalSelection): ReturnType<Signals['preview']>
-  /** Stores each signal in its own transaction, so that a repeated call continues with the remaining workflows. */
-  act(request: SignalRequest | SignalSelection, approval: ActionApproval): Promise<ActionResult>
-}
+export interface SignalSelection extends MessageSelection, Omit<SignalRequest, 'id' | 'step'> {}
 
 /** A job that can take the signal. */
 interface Target {
@@ -78,32 +52,21 @@ interface Targets {
   readonly notes: readonly string[]
 }
 
-/**
- * Creates the signals of one service. Its `contracts` validate their payloads.
- *
- * @throws OptionsError naming every fault.
- */
-export function createSignals(options: ServiceOperationsOptions): BulkSignals
-/** Never chosen for a call. It keeps `ReturnType<typeof createSignals>` a type that a fake can implement. */
-export function createSignals(options: ServiceOperationsOptions): Signals
-export function createSignals({ contracts = [], ...options }: ServiceOperationsOptions): BulkSignals {
-  return createGuardedAction(options, (context, refusalOf) => signalsOf(context, contracts, refusalOf))
-}
-
-function signalsOf(
+/** Stores each signal in its own transaction, and audits it without its payload. A repeat for the same wait has the count 0. */
+export function signalsOf(
   context: Context,
-  contracts: readonly MessageContract<unknown>[],
   refusalOf: () => Promise<string | undefined>,
-): BulkSignals {
-  const prepare = async (given: SignalRequest | SignalSelection, storedBy?: Date) => {
+): Planner<SignalRequest | SignalSelection> {
+  const prepare = async (given: SignalRequest | SignalSelection, isPreview: boolean, storedBy?: Date) => {
     const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
     const { signal: name } = request
     const countedAt = storedBy ?? new Date((await context.timers.state()).now)
     const { targets, notes: omissions } = await ('id' in request
       ? onlyTarget(context, request)
       : selectedTargets(context, request, countedAt))
-    const known = contracts.filter((one) => one.name === name)
-    const { text, warnings } = await encode(request, known)
+    const known = context.contracts.filter((one) => one.name === name)
+    const isDraft = isPreview && request.body === undefined
+    const { text, warnings } = isDraft ? { text: '', warnings: [] } : await encode(request, known)
     const keyOf = async (target: Target) => {
       const key = await context.cipher.keyFor(target.job.tenantId)
       if (key !== undefined || !target.isEncrypted) return key
@@ -124,7 +87,7 @@ function signalsOf(
       keepIfFailed: request.keepIfFailed,
     })
     const notes = [...describeTargets(targets, name), ...omissions, ...warnings]
-    if (known.length === 0)
+    if (known.length === 0 && !isDraft)
       notes.push(
         `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
       )
@@ -136,7 +99,7 @@ function signalsOf(
   }
   return {
     async preview(request) {
-      const { targets, notes, countedAt, unmatched } = await prepare(request)
+      const { targets, notes, countedAt, unmatched } = await prepare(request, true)
       const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
       return {
         count: targets.length,
@@ -149,7 +112,7 @@ function signalsOf(
     async act(request, approval) {
       const { actor, reason, limit = Infinity, storedBy } = readRequest('approval', approval)
       throwRefusal(await refusalOf())
-      const { targets, signalFor, notes } = await prepare(request, storedBy)
+      const { targets, signalFor, notes } = await prepare(request, false, storedBy)
       const actionId = uuidV7()
       let [count, full] = [0, 0]
       for (const target of targets) {

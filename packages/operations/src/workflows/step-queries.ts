@@ -1,48 +1,26 @@
 import { InvalidOperationError } from '@litebus/core'
-import type { StepRecord, WorkCount } from '@litebus/core/adapter'
+import type { StepRecord } from '@litebus/core/adapter'
 import { isUuid, keyIdOf } from '@litebus/core/internal'
 import type { ChildEnds } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
-import { operationsOf } from '../operations.ts'
-import { readOptions, type Context, type OperationsOptions } from '../options.ts'
-import { withPartitionFanOut } from '../partitions/coverage.ts'
-import { countMessages } from '../selection/select-messages.ts'
-import type { MessageSelection } from '../service-types.ts'
+import type { Context } from '../options.ts'
 import { parseStored } from './stored-value.ts'
 
 /** Queries about the steps of workflows. */
 export interface StepQueries {
-  /** The 100 largest counts of the selected messages by their current step. Those without one are left out. */
-  counts(selection?: MessageSelection): Promise<readonly WorkCount[]>
   /**
    * What the steps of a message have stored: a value, an error, a signal or the outcomes of children. This is payload.
    *
    * @throws InvalidOperationError with `hideErrorTexts`.
    */
-  values(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
+  stepValues(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
 }
 
-/**
- * Creates them for one service.
- *
- * @throws OptionsError naming every fault.
- */
-export function createStepQueries(options: OperationsOptions): StepQueries {
-  const queries = withPartitionFanOut(readOptions(options), (context) => ({
-    ...operationsOf(context),
-    ...queriesOf(context),
-  }))
-  return { counts: (selection) => queries.counts(selection), values: (id) => queries.values(id) }
-}
-
-function queriesOf(context: Context): StepQueries {
+/** Creates the {@link StepQueries}. */
+export function createStepQueries(context: Context): StepQueries {
   const { cipher, hideErrorTexts } = context
   return {
-    async counts(selection = {}) {
-      const { axis, ...filter } = readRequest('selection', selection)
-      return countMessages({ ...context, contracts: [] }, axis, filter, 'step')
-    },
-    async values(given) {
+    async stepValues(given) {
       if (hideErrorTexts === true)
         throw new InvalidOperationError(
           'expected the permission for payloads to read the values of steps, found hideErrorTexts',

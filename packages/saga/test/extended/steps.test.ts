@@ -9,7 +9,7 @@ import {
   retry,
   silentLogger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { defineSaga, readSaga } from '../../src/index.ts'
 import { z } from 'zod'
 import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
@@ -187,7 +187,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
         after: (text, saga) => text !== 'start' || saga.send(work, 'slow', { visibility: { afterMs: hour } }),
       }),
     )
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const instance = { saga: 'journal', key: id }
     const { id: messageId } = await bus.begin({ timeoutMs: hour })
     expect(await operations.saga(instance)).toMatchObject({

@@ -8,7 +8,7 @@ import {
   reject,
 } from '@litebus/core'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
@@ -86,7 +86,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await bus.begin()
     for (const text of ['end', 'late']) await bus.note(text)
     await bus.begin()
-    const { items } = await createServiceOperations({ storage: bus.storage }).sagas({ stuck: true })
+    const { items } = await createOperations({ storage: bus.storage }).sagas({ stuck: true })
     expect([items, await bus.codes()]).toEqual([[], ['SAGA_ENDED']])
   })
 
@@ -130,7 +130,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
       }),
     )
     const { inbox } = bus.storage
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const stuck = async () => (await operations.sagas({ stuck: true })).items.map(({ tenant }) => tenant)
     for (const tenantId of ['a😀', 'b']) await bus.deliver(opened, { id, text: 'start' }, { tenantId })
     await bus.deliver(noted, { id, text: 'bad' }, { tenantId: 'a😀' })

@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, failureOf, postpone, reject } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
@@ -144,7 +144,7 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
 
     it('are erased with their business key', async () => {
       await using bus = await openAfter('May', 'June')
-      await createServiceOperations({
+      await createOperations({
         storage: bus.storage,
         principal: 'admin',
         credentials: { application: ['app'] },

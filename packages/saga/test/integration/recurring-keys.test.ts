@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
@@ -22,7 +22,7 @@ describe.each(storageKinds)('a recurring key in %s', (kind) => {
       expect.stringContaining('start was skipped'),
       expect.objectContaining({ messageId }),
     )
-    const instance = await createServiceOperations({ storage: bus.storage }).saga({
+    const instance = await createOperations({ storage: bus.storage }).saga({
       saga: 'journal',
       key: id,
     })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineHandler, defineJob, failureOf } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { by } from '../../../../integration-tests/support/operations/in-memory.ts'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
 import {
@@ -70,7 +70,7 @@ describe.each(storageKinds)('a repeated start in %s', (kind) => {
 
   it('runs once after an operator has freed the key of an aborted instance', async () => {
     await using bus = await open()
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const end = (freeKey: boolean) =>
       operations.act({ action: 'endSaga', saga: 'journal', key: id, freeKey }, by)
     await bus.begin()
@@ -93,7 +93,7 @@ describe.each(storageKinds)('a repeated start in %s', (kind) => {
     async (_, note, state) => {
       await using bus = await open(journalSaga(), { encryption })
       await bus.begin(note)
-      await createServiceOperations({
+      await createOperations({
         storage: bus.storage,
         principal: 'admin',
         credentials: { application: ['app'] },

@@ -2,39 +2,25 @@ import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
 import { uuidV7, isAbortedStep } from '@litebus/core/internal'
 import { canHandle, isWorkflow, readSituation, scheduleDigest } from '@litebus/processing/internal'
-import { checkCorrection } from './correction.ts'
-import { noteOnEarlyStarts, selectEarlyStarts } from './early-starts.ts'
-import { falloutOf, relativesOf } from './families/fallout.ts'
-import { noteOnOmitted, noteOnSteps } from './families/notes.ts'
-import { warnOfRenewedFailures } from './families/uncertain-steps.ts'
-import { describeLastRun } from './last-run.ts'
-import type { ServiceContext } from './options.ts'
-import { filtersOf, listsOnlyQueued } from './selection/select-messages.ts'
-import { readRequest } from './arguments.ts'
-import type { Action, ServiceOperations } from './service-types.ts'
-import { subjectOf } from './subject.ts'
-import { deployFirst, heldByChange } from './workflows/changed-workflows.ts'
-import { readStepRecords } from './inbox-reads.ts'
-import { matchingIds, throwRefusal, unmatchedOf, withRefusal } from './plans.ts'
-
-/** The permission that a user interface must require for each action. None of them implies another. */
-export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit' | 'purge'>> = Object.freeze({
-  runNow: 'act',
-  cancel: 'act',
-  skip: 'act',
-  moveTimer: 'act',
-  runSchedule: 'act',
-  correct: 'edit',
-  purge: 'purge',
-  cancelTimer: 'purge',
-  unsubscribe: 'purge',
-  endSaga: 'purge',
-})
+import { checkCorrection } from '../correction.ts'
+import { noteOnEarlyStarts, selectEarlyStarts } from '../early-starts.ts'
+import { falloutOf, relativesOf } from '../families/fallout.ts'
+import { noteOnOmitted, noteOnSteps } from '../families/notes.ts'
+import { warnOfRenewedFailures } from '../families/uncertain-steps.ts'
+import { describeLastRun } from '../last-run.ts'
+import type { Context } from '../options.ts'
+import { filtersOf, listsOnlyQueued } from '../selection/select-messages.ts'
+import { readRequest } from '../arguments.ts'
+import type { Change, Planner } from './types.ts'
+import { subjectOf } from '../subject.ts'
+import { deployFirst, heldByChange } from '../workflows/changed-workflows.ts'
+import { readStepRecords } from '../inbox-reads.ts'
+import { matchingIds, throwRefusal, unmatchedOf, withRefusal } from '../plans.ts'
 
 /** Messages per transaction. Each may need the mutex of its key. */
 const portion = 500
 
-const consequences: Partial<Record<Action['action'], string>> = {
+const consequences: Partial<Record<Change['action'], string>> = {
   runNow:
     'A message still waits for the earlier messages of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but does not end a sleep or other wait.',
   cancel:
@@ -51,7 +37,7 @@ const consequences: Partial<Record<Action['action'], string>> = {
 }
 
 /** The messages that an action changes, among those that it selects. */
-const appliesTo: Partial<Record<Action['action'], string>> = {
+const appliesTo: Partial<Record<Change['action'], string>> = {
   runNow: 'messages whose delay or backoff has not ended yet',
   cancel: 'waiting, retrying and running messages',
   skip: 'dead letters that block an ordering key',
@@ -70,17 +56,10 @@ interface Plan {
   readonly refusal?: string | undefined
 }
 
-/** Creates the actions. */
-export function createActions(
-  context: ServiceContext,
-  operations: Pick<ServiceOperations, 'redriveRefusal'>,
-): Pick<ServiceOperations, 'preview' | 'act'> {
+/** Plans and makes changes. */
+export function changesOf(context: Context, guard: () => Promise<string | undefined>): Planner<Change> {
   const { work } = context
-  const prepare = async (given: Action) => {
-    if (!Object.hasOwn(actionPermissions, given.action))
-      throw new ArgumentError(
-        `expected action to be one of ${Object.keys(actionPermissions).join(', ')}, found another value`,
-      )
+  const prepare = async (given: Change) => {
     const request = readRequest(given.action, given)
     const plan = await planOf(context, request)
     const subject = subjectOf(request)
@@ -113,7 +92,7 @@ export function createActions(
     ].filter((note) => note !== undefined)
     // These two could otherwise do what the guard forbids a redrive.
     const isGuarded = request.action === 'purge' || request.action === 'correct'
-    const refusal = (isGuarded ? await operations.redriveRefusal() : undefined) ?? plan.refusal ?? ofWorkflows
+    const refusal = (isGuarded ? await guard() : undefined) ?? plan.refusal ?? ofWorkflows
     return {
       ...plan,
       ids: 'ids' in request ? request.ids : undefined,
@@ -187,7 +166,7 @@ export function createActions(
 
 /** How many of some ids the changes of a selection by ids apply to. */
 async function countAmong(
-  { work }: ServiceContext,
+  { work }: Context,
   changes: readonly MessageChange[],
   some: readonly string[],
 ): Promise<number> {
@@ -199,7 +178,7 @@ async function countAmong(
   return count
 }
 
-async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
+async function planOf(context: Context, request: Change): Promise<Plan> {
   switch (request.action) {
     case 'correct': {
       const { action, axis = 'inbox' } = request

@@ -1,0 +1,118 @@
+import type {
+  ActionRecord,
+  Axis,
+  BlockedKey,
+  Finding,
+  HistoryPoint,
+  PastFailure,
+  PendingTimer,
+  WorkCount,
+} from '@litebus/core/adapter'
+import type { Stall } from '@litebus/processing/internal'
+import type { Redrive } from '@litebus/redrive'
+import type { Actions } from './actions/types.ts'
+import type { AlarmOperations } from './alarms.ts'
+import type { KeyInUse } from './encryption/keys-in-use.ts'
+import type { ErasureOperations } from './erasure-types.ts'
+import type { LimitOperations } from './limits.ts'
+import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
+import type { SagaOperations } from './sagas.ts'
+import type { Criteria, FailureCriteria, TimerCriteria } from './selection/criteria.ts'
+import type { ListQueries } from './selection/list-queries.ts'
+import type { SendQueries } from './sends/types.ts'
+import type {
+  ExplainedMessage,
+  GroupOverview,
+  HeldKey,
+  HistoryRequest,
+  MessageSelection,
+  ScheduleOverview,
+} from './service-types.ts'
+import type {
+  ActivityPoint,
+  AuditEntry,
+  FindRequest,
+  FoundMessages,
+  MessageDetails,
+  MessagePayload,
+  Overview,
+  Page,
+  PageRequest,
+  PauseRequest,
+  Schedule,
+  Workers,
+} from './types.ts'
+import type { StepQueries } from './workflows/step-queries.ts'
+
+/** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
+export interface Operations
+  extends
+    Actions,
+    AlarmOperations,
+    ErasureOperations,
+    LimitOperations,
+    ListQueries,
+    ReplayOperations,
+    SagaOperations,
+    SendQueries,
+    StepQueries {
+  /** Counts messages and instances. */
+  overview(): Promise<Overview>
+  /**
+   * The activity of the last `windowMs` (one minute to 24 hours, by default one hour) in 60 intervals, oldest first. It
+   * is computed from the stored messages. If there are too many to read quickly, the window is shortened.
+   */
+  activity(axis: Axis, windowMs?: number): Promise<readonly ActivityPoint[]>
+  /** Finds messages in any state, in inbox and outbox, newest first. */
+  find(text: string, request?: FindRequest): Promise<FoundMessages>
+  /** Explains one message; undefined if it does not exist. */
+  message(axis: Axis, id: string): Promise<MessageDetails | undefined>
+  /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
+  payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
+  /** Lists the blocked ordering keys of inbox and outbox. */
+  blockedKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'why'>): Promise<Page<BlockedKey>>
+  /** Lists the running buses and the handler groups. */
+  workers(): Promise<Workers>
+  /** Lists pending timers, earliest first, optionally those of one business key. */
+  timers(request?: PageRequest & TimerCriteria): Promise<Page<PendingTimer>>
+  /** Lists the schedules. */
+  schedules(): Promise<readonly Schedule[]>
+  /** Lists redrives, purges, pauses and resumes, newest first. */
+  audit(page?: PageRequest): Promise<Page<AuditEntry>>
+  /**
+   * Stops all instances from starting handlers, within a few seconds and across restarts. Running handlers finish, and
+   * messages are still received and published. An unknown group is rejected.
+   */
+  pause(request: PauseRequest): Promise<void>
+  /** Ends the pause of a group, or that of the service. Each pause is ended separately. */
+  resume(request: PauseRequest): Promise<void>
+  /** Checks the installation. A healthy one has no findings. */
+  doctor(): Promise<readonly Finding[]>
+  /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */
+  readonly deadLetters: Redrive
+  /** Why the guard would refuse to change the dead letters of inbox and outbox, with the remedy; otherwise undefined. */
+  redriveRefusal(): Promise<string | undefined>
+  /** The work that is not expected to finish without help. `doctor` includes it. */
+  stalls(): Promise<readonly Stall[]>
+  /** Lists messages with their reasons, oldest first; succeeded ones newest first. */
+  messages(request?: MessageSelection & PageRequest): Promise<Page<ExplainedMessage>>
+  /** The 100 largest counts of the selected messages. Each `name` is a value for that field of a selection. By `step`, those without one are left out. */
+  counts(
+    by: 'state' | 'group' | 'contract' | 'tenant' | 'step',
+    selection?: MessageSelection,
+  ): Promise<readonly WorkCount[]>
+  /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
+  heldKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'step'>): Promise<Page<HeldKey>>
+  /** Lists the groups of a store, by default the inbox. */
+  groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
+  encryptionKeys(): Promise<readonly KeyInUse[]>
+  /** Lists the schedules by name. */
+  scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
+  /** The entries of `audit` together with those of `act` and `replay`, newest first. Each batch of an action has its own. */
+  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord>>
+  /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
+  history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
+  /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */
+  pastFailures(axis: Axis, page?: PageRequest & FailureCriteria): Promise<Page<PastFailure>>
+}

@@ -1,0 +1,51 @@
+import type { StoredMessage } from '@litebus/core'
+import type { Axis } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
+import type { Cipher } from '@litebus/processing/internal'
+import { readJobRecord, readOutput } from './inbox-reads.ts'
+import type { Context } from './options.ts'
+import type { MessagePayload } from './types.ts'
+
+/** Reads the parts of a message that may contain personal data. */
+export async function readPayload(
+  context: Context,
+  axis: Axis,
+  id: string,
+): Promise<MessagePayload | undefined> {
+  const { storage, store } = context
+  const record = isUuid(id) ? await storage[axis].get(id) : undefined
+  if (record?.payload !== 'stored') return undefined
+  const originalBody = await store.work.originalBody(axis, id)
+  const { progress, result, hasOutput } = (await readJobRecord(context, axis, id)) ?? {}
+  const payload = await decryptPayload(context.cipher, record.message, {
+    body: record.message.body,
+    headers: record.message.headers ?? {},
+    ...(originalBody && { originalBody }),
+    ...(progress && { progress }),
+    ...(result && { result }),
+  })
+  return hasOutput === true ? { ...payload, ...(await readOutput(context, id)) } : payload
+}
+
+/** Decrypts the parts of a payload. A part that cannot be decrypted stays as it is stored. */
+async function decryptPayload(
+  cipher: Cipher,
+  { contractName, contractVersion }: StoredMessage,
+  stored: MessagePayload,
+): Promise<MessagePayload> {
+  const payload = { ...stored }
+  const decrypt = async (name: 'body' | 'originalBody' | 'progress' | 'result'): Promise<void> => {
+    const body = stored[name]
+    if (body === undefined) return
+    const clear =
+      typeof body === 'string'
+        ? await cipher.decryptText(name, body)
+        : (await cipher.decryptMessage({ contractName, contractVersion, body }))?.body
+    Object.assign(payload, { [name]: clear ?? body })
+  }
+  const parts = await Promise.allSettled(
+    (['body', 'originalBody', 'progress', 'result'] as const).map(decrypt),
+  )
+  const failed = parts.find((part) => part.status === 'rejected')
+  return failed === undefined ? payload : { ...payload, decryptionError: (failed.reason as Error).message }
+}
