@@ -343,6 +343,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       trail: 'The ids to which that selection led before its links were erased',
       rerun_id: 'Set for a rerun, which earlier packages list as runNow',
       signal: 'The contract of a signal that an operator has sent, which earlier packages list as runNow',
+      effects: 'For each effect, the number of selected messages and of their relatives',
     },
   ],
   redrive: [
@@ -360,6 +361,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       target: 'Where it was sent; null if it was purged',
       approver: 'Who approved it',
       reason,
+      is_relative: 'True if it has moved with a selected parent or child',
     },
   ],
   replay: [
