@@ -10,7 +10,7 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -91,7 +91,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       bus.transaction(() => set('third').then(() => Promise.reject(new Error('undo')))),
     ).rejects.toThrow('undo')
     await bus.advance(1.5 * hour)
-    const operations = createServiceOperations({
+    const operations = createOperations({
       storage: bus.storage,
       logger,
       principal: 'on-call',
@@ -176,7 +176,7 @@ it.each([
   ['scheduleRecurring', {}, 'either cron'],
   ['scheduleRecurring', { everyMs: hour, timeZone: 'UTC' }, 'either cron'],
   ['scheduleRecurring', { everyMs: 999 }, 'from 1000'],
-  ['scheduleRecurring', { everyMs: hour, overlap: true }, "'allow' or 'skip'"],
+  ['scheduleRecurring', { everyMs: hour, overlap: true }, "'wait', 'allow' or 'skip'"],
   ['scheduleRecurring', { cron: 5 }, 'found number'],
   ['scheduleRecurring', { cron: '61 * * * *' }, 'expected a cron expression'],
   ['scheduleRecurring', { cron: '0 0 30 2 *' }, 'a next tick'],
