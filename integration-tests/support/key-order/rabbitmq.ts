@@ -85,7 +85,8 @@ export function simulatedRabbitmq(
     const channel = new EventEmitter()
     const unacked = new Map<number, Stored>()
     const requeued: Stored[] = []
-    let consumer: Consumer | undefined
+    /** Its consumers, by their tags. */
+    const own = new Map<string, Consumer>()
     let prefetch = 0
     let lastTag = 0
     let isClosing = false
@@ -114,7 +115,7 @@ export function simulatedRabbitmq(
       putBack(shuffled.sort((one, other) => one.at - other.at).map(({ message }) => message))
     }
     const end = (): void => {
-      if (consumer !== undefined) consumers.delete(consumer)
+      for (const consumer of own.values()) consumers.delete(consumer)
       timeout?.cancel()
       for (const message of unacked.values()) message.failures += 1
       const messages = [...requeued.splice(0), ...unacked.values()]
@@ -149,7 +150,8 @@ export function simulatedRabbitmq(
       } else if (kind === 'quorum 4.3') {
         const expired = [...unacked].filter(([, one]) => one.deliveredAtMs === oldest.deliveredAtMs)
         for (const [tag] of expired) unacked.delete(tag)
-        if (consumer !== undefined) consumers.delete(consumer)
+        const [expiring] = own.values()
+        if (expiring !== undefined) consumers.delete(expiring)
         toClient.send(onCancel)
         putBack(expired.map(([, message]) => message))
         watchTimeout()
@@ -205,17 +207,20 @@ export function simulatedRabbitmq(
               if (!isClosing) onMessage(delivery)
             })
           }
-          onCancel = () => {
-            if (!isClosing) onMessage(null)
-          }
-          consumer = { prefetch, unacked, requeued, deliver }
+          if (own.size === 0)
+            onCancel = () => {
+              if (!isClosing) onMessage(null)
+            }
+          const [consumerTag, consumer] = [String(own.size), { prefetch, unacked, requeued, deliver }]
+          own.set(consumerTag, consumer)
           consumers.add(consumer)
           queueMicrotask(dispatch)
-          return { consumerTag: 'tag' }
+          return { consumerTag }
         }),
       // The next consumer becomes active at once, although this one has unacknowledged deliveries.
-      cancel: () =>
+      cancel: (consumerTag: string) =>
         ask(() => {
+          const consumer = own.get(consumerTag)
           if (consumer !== undefined) consumers.delete(consumer)
           dispatch()
         }),

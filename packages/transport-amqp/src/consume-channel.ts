@@ -1,6 +1,6 @@
 import { nextTick } from 'node:process'
 import type { Clock } from '@litebus/core'
-import type { SendResult } from '@litebus/core/adapter'
+import { withTimeoutOr, type SendResult } from '@litebus/core/adapter'
 import type { OpenConnection } from './connection.ts'
 import type { AmqpDriverMessage } from './driver.ts'
 import { createFlush } from './flush.ts'
@@ -36,7 +36,7 @@ export interface ConsumeChannel {
   abandon(): void
   /** Closes the channel as soon as `held` returns 0, and at the latest after `waitMs`. */
   retire(held: () => number, waitMs: number): void
-  /** Closes the channel; the broker redelivers its unsettled messages. */
+  /** Closes the channel once the queue has its settlements; the broker redelivers its unsettled messages. */
   close(): Promise<void>
 }
 
@@ -66,7 +66,20 @@ interface ConsumeEvents {
 interface ConsumeChannelSetup extends ConsumeEvents {
   /** The subscriber records telemetry for its deliveries, so client instrumentation is bypassed. */
   readonly recorded: boolean | undefined
+  /** How long a close waits for the queue to apply the settlements. Undefined for a classic queue, which loses none. */
+  readonly applyWaitMs: number | undefined
 }
+
+/*
+ * The broker's channel passes each settlement to a quorum queue as a command. While 32 commands are unanswered, it keeps further
+ * ones in a buffer, which it drops when it closes (`settle` and `close` in `rabbit_fifo_client.erl` of rabbitmq-server). The queue
+ * would then deliver acknowledged messages again. So a channel that may have such a buffer first waits for an answer of the queue
+ * itself, which comes after the answers to all earlier commands. Only the start and the end of a consumer have such an answer.
+ *
+ * Ending a consumer of an ordered queue would activate the next one too early, so the channel starts one more. On an ordered queue,
+ * that one only stands by. On another queue, it takes at most one message, which returns with the channel like a prefetched one.
+ */
+const mostUnconfirmed = 8
 
 /** How often a retiring channel counts the held deliveries. */
 const settleCheckMs = 10
@@ -75,7 +88,7 @@ const settleCheckMs = 10
 export async function openConsumeChannel(
   connection: OpenConnection,
   clock: Clock,
-  { recorded, ...events }: ConsumeChannelSetup,
+  { recorded, applyWaitMs, ...events }: ConsumeChannelSetup,
 ): Promise<ConsumeChannel> {
   const driver = await connection.driver.createChannel({ recorded })
   const flush = createFlush(connection, clock)
@@ -87,6 +100,10 @@ export async function openConsumeChannel(
   /** Counts cancellations of all consumers, so that a consumer starting during one is cancelled too. */
   let cancels = 0
   let lastPrefetch = 0
+  let lastSource = ''
+  /** The settlements that were sent since the queue has last answered a cancel. */
+  let unconfirmed = 0
+  let closing: Promise<void> | undefined
 
   const end = (close: ServerClose | undefined): void => {
     if (!open) return
@@ -107,6 +124,7 @@ export async function openConsumeChannel(
       if (how === 'ack' || how === 'ackUpTo') driver.ack(message as never, how === 'ackUpTo')
       else if (how === 'requeue' && driver.reject !== undefined) driver.reject(message as never, true)
       else driver.nack(message as never, false, how !== 'discard')
+      unconfirmed += 1
       return true
     } catch {
       return false
@@ -149,6 +167,19 @@ export async function openConsumeChannel(
     return new Set(alone.filter((message) => !send('ack', message)))
   }
 
+  const awaitQueue = async (): Promise<void> => {
+    await driver.prefetch(1)
+    await driver.consume(lastSource, () => undefined, {})
+  }
+  const close = async (): Promise<void> => {
+    isRetiring = true
+    if (open && applyWaitMs !== undefined && unconfirmed > mostUnconfirmed)
+      await withTimeoutOr(awaitQueue(), { clock, limitMs: applyWaitMs }, undefined).catch(() => undefined)
+    await closeQuietly(driver)
+    // Abandon the channel even if the close was not answered; the next channel replaces it.
+    end(undefined)
+  }
+
   const channel: ConsumeChannel = {
     get open() {
       return open
@@ -162,6 +193,7 @@ export async function openConsumeChannel(
     async consume(source, prefetch) {
       const cancelsBefore = cancels
       lastPrefetch = prefetch
+      lastSource = source
       await driver.prefetch(prefetch)
       const { consumerTag } = await driver.consume(
         source,
@@ -172,6 +204,8 @@ export async function openConsumeChannel(
           }
           consumerTags = []
           cancels += 1
+          // A further consumer could now become the active one, and take a message out of its order.
+          unconfirmed = Number.NEGATIVE_INFINITY
           events.onCancelled(channel)
         },
         {},
@@ -187,7 +221,9 @@ export async function openConsumeChannel(
       const tags = consumerTags
       consumerTags = []
       cancels += 1
+      const earlier = Math.max(0, unconfirmed)
       await Promise.all(tags.map((tag) => driver.cancel(tag)))
+      if (tags.length > 0) unconfirmed -= earlier
     },
     async cancelSpare() {
       const tag = consumerTags.at(-1)
@@ -198,7 +234,8 @@ export async function openConsumeChannel(
     // Repeating the prefetch changes nothing, and needs no permission.
     roundTrip: () => driver.prefetch(lastPrefetch),
     abandon() {
-      if (open) void channel.close()
+      isRetiring = true
+      if (open) void closeQuietly(driver)
       end(undefined)
     },
     retire(held, waitMs) {
@@ -212,12 +249,7 @@ export async function openConsumeChannel(
       }
       clock.schedule(settleCheckMs, closeWhenSettled)
     },
-    async close() {
-      isRetiring = true
-      await closeQuietly(driver)
-      // Abandon the channel even if the close was not answered; the next channel replaces it.
-      end(undefined)
-    },
+    close: () => (closing ??= close()),
   }
   return channel
 }

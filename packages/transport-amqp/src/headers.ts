@@ -76,15 +76,24 @@ export function readHeaders(message: AmqpDriverMessage): Readonly<Record<string,
   // A copy is several times cheaper than a new table, and most values are text, which stays as it is.
   const table: Record<string, unknown> = { ...message.properties.headers }
   for (const name of Object.keys(table)) {
-    if (typeof table[name] !== 'string') table[name] = readValue(table[name], 1)
+    const value = table[name]
+    if (typeof value === 'string') continue
+    if (mayBeRounded(value)) Reflect.deleteProperty(table, name)
+    else table[name] = readValue(value, 1)
   }
   return table as Record<string, HeaderValue>
 }
 
+/** amqplib decodes a 64-bit integer as a number, and does not keep its bytes. Beyond 2⁵³, that number may be another id. */
+function mayBeRounded(value: unknown): boolean {
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
+}
+
 function readValue(value: unknown, depth: number): HeaderValue {
   switch (typeof value) {
-    case 'string':
     case 'number':
+      return mayBeRounded(value) ? null : value
+    case 'string':
     case 'bigint':
     case 'boolean':
       return value

@@ -77,6 +77,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   const createChannel = (on: OpenConnection): Promise<ConsumeChannel> =>
     openConsumeChannel(on, clock, {
       recorded: request.recorded,
+      // The other half of the time limit is left for the close itself.
+      applyWaitMs: declared?.kind === 'classic' ? undefined : options.closeTimeoutMs / 2,
       onMessage(channel, message) {
         if (channel.isRetiring) return
         checkOrder?.(message)

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { readHeaders } from '../src/headers.ts'
 import { writeTable } from '../src/typed-headers.ts'
 
 it.each([
@@ -8,4 +9,14 @@ it.each([
   [0.5, { '!': 'double', value: 0.5 }],
 ])('writes %d as an integer where 64 bits hold it', (value, written) => {
   expect(writeTable({ value })).toEqual({ value: written })
+})
+
+it('omits an integer that the client may have rounded, and keeps the other numbers', () => {
+  const rounded = Number(9_007_199_254_740_993n)
+  const headers = { id: rounded, nested: [-rounded, 1], safe: Number.MAX_SAFE_INTEGER, float: 1e30 }
+  expect(readHeaders({ properties: { headers } } as never)).toStrictEqual({
+    nested: [null, 1],
+    safe: Number.MAX_SAFE_INTEGER,
+    float: 1e30,
+  })
 })

@@ -8,6 +8,9 @@ const settings = { durable: true, autoDelete: true, arguments: { 'x-queue-type':
  * Returns a function that counts the readers of a source. A quorum queue shows only its active consumer, so with
  * `mayCreate` each caller with `stopping` also consumes from an empty auto-delete queue, and is counted from its second
  * call on, until that signal aborts. The count is undefined without the permission to look.
+ *
+ * A quorum queue that has not answered within 250 ms is reported with no consumers (`stat` in `rabbit_fifo_client.erl` of
+ * rabbitmq-server). So a caller that only asks also counts the consumers of the other queue, which is a classic one.
  */
 export function createReaderCount(): (
   driver: AmqpDriverConnection,
@@ -50,6 +53,14 @@ export function createReaderCount(): (
     const queue = `${source}.readers`
     if (joined.has(queue)) return count(queue)
     if (stopping !== undefined && mayCreate && !isForbidden) await join(driver, queue, stopping)
-    return count(source)
+    const readers = await count(source)
+    if (readers !== 0 || stopping !== undefined) return readers
+    return count(queue).then(
+      (joiners) => joiners ?? 0,
+      (error: unknown) => {
+        if (!readServerClose(error).queueMissing) throw error
+        return 0
+      },
+    )
   }
 }

@@ -30,6 +30,18 @@ await describeWithServices(
     }, 120_000)
     afterAll(async () => node[Symbol.asyncDispose](), 60_000)
 
+    test('counts a reader although its quorum queue reports no consumer, as a stalled one does', async () => {
+      await using reading = amqpTransport({ url: node.url })
+      await using asking = amqpTransport({ url: node.url })
+      const description = { service: 'counted', receivesCommands: true }
+      const [reader, newcomer] = [topologyOf(reading, description), topologyOf(asking, description)]
+      const { commandSource: source = '' } = reader
+      await reader.apply()
+      expect(await newcomer.countReaders?.(source)).toBe(0)
+      await reader.countReaders?.(source, new AbortController().signal)
+      expect(await newcomer.countReaders?.(source)).toBe(1)
+    })
+
     test('names the missing configure permission, and works without it once it exists', async () => {
       await node.ctl(['add_user', 'app', 'app'])
       await node.ctl(['set_permissions', 'app', '^$', '.*', '.*'])
