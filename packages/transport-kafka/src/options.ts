@@ -72,7 +72,8 @@ export interface KafkaTransportOptions {
   readonly connectTimeoutMs?: number
   /**
    * Timeout for joining a group, up to the first assignment, for each commit or other request of a consumer, and for
-   * each call of an OAUTHBEARER token provider.
+   * each call of an OAUTHBEARER token provider. A join gets at least 15 seconds more than `sessionTimeoutMs`, because
+   * the broker first waits for lost members.
    * @defaultValue 60 000
    */
   readonly joinTimeoutMs?: number

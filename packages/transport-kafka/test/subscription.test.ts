@@ -94,6 +94,22 @@ describe('a Kafka subscription', () => {
     ])
   })
 
+  it('waits in a join for as long as the broker waits for its former member', async () => {
+    const { kafka, clock, subscription } = await arrange({ sessionTimeoutMs: 2 * minute })
+    const join = kafka.join.bind(kafka)
+    let joins = 0
+    Object.assign(kafka, {
+      async join(...given: Parameters<typeof join>) {
+        joins += 1
+        await new Promise<void>((resolve) => clock.schedule(2 * minute, resolve))
+        return join(...given)
+      },
+    })
+    kafka.members.pop()?.onEnded(new Error('the broker is unreachable'))
+    await clock.advance(2 * minute + 1000)
+    expect([joins, subscription.state]).toEqual([1, 'consuming'])
+  })
+
   it('keeps trying to join, one attempt at a time', async () => {
     const { kafka, clock, subscription } = await arrange()
     kafka.failingJoins = 3

@@ -9,8 +9,7 @@ await describeWithServices(
   ({ postgres }) => {
     const start = securedKafka(
       ({ brokers, sasl, ca, logger }) =>
-        // `joinTimeoutMs` limits the wait for a token. As by default, it has to outlast the session of a lost member: otherwise
-        // each abandoned join leaves a member for which the next one waits.
+        // `joinTimeoutMs` limits the wait for a token.
         kafkaTransport({
           brokers,
           clientOptions: { sasl, ssl: { ca } },

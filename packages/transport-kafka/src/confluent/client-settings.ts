@@ -83,6 +83,8 @@ export function consumerSettings(
       allowAutoTopicCreation: false,
       maxWaitTimeInMs: fetchMaxWaitMs,
       ...(isClassic ? { sessionTimeout: sessionTimeoutMs, heartbeatInterval: heartbeatIntervalMs } : {}),
+      // librdkafka refuses a session that is longer than the rebalance timeout, whose default is five minutes.
+      ...(sessionTimeoutMs > 300_000 && { rebalanceTimeout: sessionTimeoutMs }),
       ...commonBlock(logger),
       ...block,
       groupId: group,

@@ -9,6 +9,7 @@ import {
 } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
 import { membershipFault, missingTopic } from '../errors.ts'
+import { joinWaitMs } from '../join-wait.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { changeOf, type TopicIdentity } from '../topic-identity.ts'
 import { openGroupSession, type GroupSession, type GroupSessionEvents } from './group-session.ts'
@@ -100,7 +101,7 @@ export function createGroupMember({
       events: { ...events, onReady, onEnded: reopen, onFailed: fail },
     })
     try {
-      const opened = await withTimeout(session, { clock, limitMs: options.joinTimeoutMs })
+      const opened = await withTimeout(session, { clock, limitMs: joinWaitMs(options) })
       joinedAt = clock.monotonic()
       return opened
     } catch (error) {

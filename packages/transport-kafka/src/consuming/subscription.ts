@@ -10,6 +10,7 @@ import {
 } from '@litebus/core/adapter'
 import { boundDriver } from '../bounded-driver.ts'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
+import { joinWaitMs } from '../join-wait.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import type { Assignment, RecordRef } from './assignment.ts'
 import { createFlowControl } from './flow-control.ts'
@@ -176,7 +177,7 @@ export async function startKafkaSubscription(
     keepsAttachedWhilePaused: true,
     recoversByItself: true,
     // Long enough to finish a join that began just before the connect timeout.
-    attachTimeoutMs: options.connectTimeoutMs + 2 * options.joinTimeoutMs,
+    attachTimeoutMs: options.connectTimeoutMs + options.joinTimeoutMs + joinWaitMs(options),
     answerTimeoutMs: options.closeTimeoutMs,
     logger,
     logFields: { group },

@@ -9,6 +9,7 @@ import {
   type ProducedRecord,
 } from '../driver.ts'
 import { missingTopic } from '../errors.ts'
+import { joinWaitMs } from '../join-wait.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'
 import { createTokenRequests, type TokenRequests } from '../token-requests.ts'
 import type { KafkaJsClient, KafkaJsProducer } from './client-shape.ts'
@@ -117,7 +118,9 @@ function driverOf(options: ResolvedKafkaOptions, clients: KafkaJsClients): Kafka
           otherTopics: () => otherTopicsOf(request),
           firstOffset: async (partition) => (await offsetBounds(request.topic)).get(partition)?.first ?? 0n,
         })
-        const member = await withTimeout(joining, limits, (late) => late.leave())
+        const member = await withTimeout(joining, { clock, limitMs: joinWaitMs(options) }, (late) =>
+          late.leave(),
+        )
         return {
           ...member,
           async leave() {
