@@ -1,4 +1,5 @@
 export { createIngress, type Ingress } from './ingress.ts'
+export { IngressAckPolicy } from './ingress-ack-policy.ts'
 export {
   type IngressBacklogOptions,
   type IngressBatchOptions,
