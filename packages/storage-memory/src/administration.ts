@@ -8,7 +8,7 @@ import type {
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
-import type { RetentionScope } from '@litebus/core/adapter'
+import type { EndedElsewhere, RetentionScope } from '@litebus/core/adapter'
 import {
   leaseExpired,
   type ResolvedMessageQuery,
@@ -17,7 +17,7 @@ import {
   selectionOfFilter,
   statisticsOf,
 } from '@litebus/core/internal'
-import { isActiveAfter } from './senders.ts'
+import { askOtherPartitions, isActiveAfter } from './senders.ts'
 import type { AxisState } from './axis-state.ts'
 import { sentDigestOf, dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
@@ -150,12 +150,17 @@ export function queueStatistics(state: AxisState, now: number, includeBlocked = 
 }
 
 /** Deletes payloads, later identities, of succeeded messages. */
-export function runRetention(
+export async function runRetention(
   { state, inbox }: { readonly state: AxisState; readonly inbox: AxisState },
   { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
   now: number,
   { groups, isExcluded }: RetentionScope = { groups: [], isExcluded: true },
-): RetentionResult {
+  elsewhere?: EndedElsewhere,
+): Promise<RetentionResult> {
+  const senders = (): (string | undefined)[] =>
+    [...state.byId.values()].filter((row) => now - (row.endedAt ?? now) >= dedupRetentionMs).map(senderOf)
+  const mayBeElsewhere =
+    elsewhere && (await askOtherPartitions(inbox, senders(), { elsewhere, ageMs: dedupRetentionMs }))
   let payloads = 0
   let identities = 0
   for (const row of state.byId.values()) {
@@ -170,6 +175,7 @@ export function runRetention(
     }
     if (age >= dedupRetentionMs && row.payload === 'deleted' && identities < limit) {
       if (isActiveAfter(inbox, [row.senderId, row.movedTo], now - dedupRetentionMs)) continue
+      if (mayBeElsewhere?.(row.senderId) === true) continue
       identities += 1
       state.forget(row)
     }
@@ -177,9 +183,13 @@ export function runRetention(
   return { payloads, identities }
 }
 
+function senderOf({ senderId, message }: Row): string | undefined {
+  return senderId ?? message.senderId ?? message.causationId
+}
+
 /** Reduces a row to its identity. */
 export function stripPayload(row: Row): void {
-  row.senderId ??= row.message.senderId ?? row.message.causationId
+  row.senderId = senderOf(row)
   row.bodyDigest = sentDigestOf(row)
   row.originalBody = undefined
   row.result = undefined

@@ -113,18 +113,13 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     statusCounts,
     queueStatistics: (counting) =>
       attempt(() => administration.queueStatistics(state, clock.now(), counting?.includeBlocked)),
-    runRetention: (request) =>
-      attempt(() => administration.runRetention(parts, readRetention(request), clock.now())),
-    runGroupRetention: (request, scope) =>
-      attempt(() => {
-        const { payloads, identities } = administration.runRetention(
-          parts,
-          readRetention(request),
-          clock.now(),
-          scope,
-        )
-        return { examined: Math.max(payloads, identities) }
-      }),
+    runRetention: async (request, elsewhere) =>
+      administration.runRetention(parts, readRetention(request), clock.now(), undefined, elsewhere),
+    async runGroupRetention(request, scope, elsewhere) {
+      const wanted = readRetention(request)
+      const done = await administration.runRetention(parts, wanted, clock.now(), scope, elsewhere)
+      return { examined: Math.max(done.payloads, done.identities) }
+    },
     schemaInfo: () => Promise.resolve({ installed: 1, expected: 1 }),
     waitForWork: (abort, maxWaitMs) => signal.wait(clock, abort, maxWaitMs),
     isWorkSignalDegraded: () => false,

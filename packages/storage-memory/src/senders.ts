@@ -1,3 +1,4 @@
+import type { EndedElsewhere } from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
 
 /**
@@ -13,4 +14,15 @@ export function isActiveAfter(inbox: AxisState, ids: readonly (string | undefine
     chain.add(row.movedTo)
   }
   return false
+}
+
+/** Asks the other partitions about some senders. Returns whether one that this inbox does not know may be active there. */
+export async function askOtherPartitions(
+  inbox: AxisState,
+  ids: readonly (string | undefined)[],
+  { elsewhere, ageMs }: { readonly elsewhere: EndedElsewhere; readonly ageMs: number },
+): Promise<(id: string | undefined) => boolean> {
+  const isUnknown = (id: string | undefined): id is string => id !== undefined && !inbox.byId.has(id)
+  const ended = new Set(await elsewhere([...new Set(ids.filter(isUnknown))], ageMs))
+  return (id) => isUnknown(id) && !ended.has(id)
 }

@@ -30,7 +30,7 @@ import {
   timerLimits,
 } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { isActiveAfter } from './senders.ts'
+import { askOtherPartitions, isActiveAfter } from './senders.ts'
 import { hasKey, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
@@ -288,11 +288,16 @@ export function createMemoryTimers(
         return Promise.resolve()
       },
     },
-    prune() {
+    async prune(elsewhere) {
       const now = clock.now()
       const before = now - timerLimits.callMs
-      for (const [id, { at, senderId }] of calls.committed)
-        if (at < before && !isActiveAfter(state, [senderId], before)) calls.committed.delete(id)
+      const old = [...calls.committed].filter(([, { at }]) => at < before)
+      const senders = old.map(([, { senderId }]) => senderId)
+      const mayBeElsewhere =
+        elsewhere && (await askOtherPartitions(state, senders, { elsewhere, ageMs: timerLimits.callMs }))
+      for (const [id, { senderId }] of old)
+        if (!isActiveAfter(state, [senderId], before) && mayBeElsewhere?.(senderId) !== true)
+          calls.committed.delete(id)
       for (const records of [table.reservedIds.committed, triggers.ended])
         for (const [id, { at }] of records) if (at < before) records.delete(id)
       const expired = new Set(
@@ -303,7 +308,7 @@ export function createMemoryTimers(
         for (const { place, message } of state.byId.values())
           if (place !== 'done') expired.delete(message.timerId ?? '')
       for (const id of expired) firings.committed.delete(id)
-      return Promise.resolve(false)
+      return false
     },
     isCancelled: (id) => firings.committed.get(id)?.isCancelled === true,
     pending: (withVersions = false, withMessages = false) =>

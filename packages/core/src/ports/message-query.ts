@@ -127,6 +127,12 @@ export interface RetentionRequest {
   readonly limit?: number
 }
 
+/**
+ * For a store that is one of several partitions. Takes senders that the store does not know, and returns those that no other partition
+ * has had unfinished within `ageMs`. The records of what any other sender has sent are kept. It never rejects.
+ */
+export type EndedElsewhere = (senderIds: readonly string[], ageMs: number) => Promise<readonly string[]>
+
 /** The handler groups to which a retention run applies. */
 export interface RetentionScope {
   /** Names of groups other than the default one. */

@@ -1,4 +1,5 @@
 import type { NewMessage, Visibility } from '../api/messages/new-message.ts'
+import type { EndedElsewhere } from './message-query.ts'
 
 /** Identifies a timer. */
 export interface TimerKey {
@@ -249,7 +250,7 @@ export interface TimerStore<TTransaction = unknown> {
   /** The number of pending timers by contract name. Reads all of them. */
   countPending(): Promise<ReadonlyMap<string, number>>
   /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */
-  prune(): Promise<boolean>
+  prune(elsewhere?: EndedElsewhere): Promise<boolean>
   /**
    * Atomically stores a schedule and appends messages to the inbox, if its next tick is still `expectedAt` (undefined: if
    * it does not exist). Deletes the other expressions of its name that are more than an hour overdue.

@@ -1,10 +1,11 @@
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
-import type { MessageAdministration, RetentionScope } from '@litebus/core/adapter'
+import type { EndedElsewhere, MessageAdministration, RetentionScope } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import { fromMicros, micros, rowByRow } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
-import { lastEndOf, senderOf } from '../schema/current/senders.ts'
+import { isUnknownSender, lastEndOf, mayBeElsewhere, senderOf } from '../schema/current/senders.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
@@ -43,11 +44,12 @@ const revisitMs = 86_400_000
 /** The retention of one axis. The done table holds only succeeded messages, so pending or delayed ones are never affected. */
 export interface Retention {
   /** Deletes by completion time, oldest first: payloads after `retentionMs`, ids and keys after `dedupRetentionMs`. */
-  run(request: Required<RetentionRequest>): Promise<RetentionResult>
+  run(request: Required<RetentionRequest>, elsewhere?: EndedElsewhere): Promise<RetentionResult>
   /** The same for some groups. The rows of the others stay at the front of the indexes. */
   runForGroups(
     request: Required<RetentionRequest>,
     scope: RetentionScope,
+    elsewhere?: EndedElsewhere,
   ): ReturnType<MessageAdministration['runGroupRetention']>
 }
 
@@ -69,10 +71,26 @@ export function createRetention({ database, axis, inbox, monotonic }: Target): R
     where ${stage} and d.ended_at between ${from} and now() - $1::float8 * interval '1 millisecond'
       and (d.ended_at, d.seq) > (${from}, $4::bigint)
     order by d.ended_at, d.seq limit $2::bigint ${locking})`
-  const end = lastEndOf(inbox, `array[${senderOf('m')}::uuid, w.moved_to]`)
-  const identities = (condition: string): string => `c as materialized (
-      select w.seq, (${end} > now() - $1::float8 * interval '1 millisecond') is true as is_held
-      from w, lateral (select * from ${axis.message} m where m.seq = w.seq ${rowByRow}) m where ${condition}
+  const messages = `lateral (select m.*, ${senderOf('m')}::uuid as sender from ${axis.message} m where m.seq = w.seq ${rowByRow}) m`
+  /** Asks the other partitions before the transaction begins. A row that becomes old enough meanwhile stays until a later run. */
+  const askOthers = async (
+    elsewhere: EndedElsewhere,
+    { dedupRetentionMs, limit }: Required<RetentionRequest>,
+    { payloads = start, identities = start }: Cursor,
+  ): Promise<readonly string[]> => {
+    const stages = { 'not d.payload_deleted': payloads, 'd.payload_deleted': identities }
+    const senders = new Set<string>()
+    for (const [stage, position] of Object.entries(stages)) {
+      const sql = `with ${window(stage)} select m.sender::text from w, ${messages} where ${isUnknownSender(inbox, 'm.sender')}`
+      const read = withPlannerSettings(database, 'run retention')
+      for (const [id] of await read(sql, [dedupRetentionMs, limit, ...position])) senders.add(String(id))
+    }
+    return elsewhere([...senders], dedupRetentionMs)
+  }
+  const identities = (condition: string, ended: string): string => `c as materialized (
+      select w.seq, (${lastEndOf(inbox, 'array[m.sender, w.moved_to]')} > now() - $1::float8 * interval '1 millisecond') is true
+        or ${mayBeElsewhere(inbox, 'm.sender', ended)} as is_held
+      from w, ${messages} where ${condition}
     ), ${deleteIdentities(axis, 'select c.seq from c where not c.is_held')}`
   const examine = async (run: Run, clauses: string, held: string, values: unknown[]): Promise<Batch> => {
     const [row] = await run(
@@ -90,18 +108,20 @@ export function createRetention({ database, axis, inbox, monotonic }: Target): R
   const countHeld = 'select count(*) from c where c.is_held'
 
   return {
-    async run({ retentionMs, dedupRetentionMs, limit }) {
+    async run(request, elsewhere) {
+      const { retentionMs, dedupRetentionMs, limit } = request
       const oldest = `select d.seq from ${axis.done} d
         where not d.payload_deleted and ${olderThan('d.ended_at', '$1')} order by d.ended_at limit $2::bigint for update skip locked`
       const cursor = own
+      const ended = elsewhere && (await askOthers(elsewhere, request, cursor))
       const result = await database.transaction('run retention', async (run) => {
         if (!(await takeTurn(run, axis))) return undefined
         const [[payloads] = []] = await run(
           `with ${deletePayloads(axis, oldest, 'null')} select count(*)::text from m`,
           [retentionMs, limit],
         )
-        const clauses = `${window('d.payload_deleted', 'for update skip locked')}, ${identities('true')}`
-        const values = [dedupRetentionMs, limit, ...(cursor.identities ?? start)]
+        const clauses = `${window('d.payload_deleted', 'for update skip locked')}, ${identities('true', '$5')}`
+        const values = [dedupRetentionMs, limit, ...(cursor.identities ?? start), ended ?? null]
         return { payloads: Number(payloads), batch: await examine(run, clauses, countHeld, values) }
       })
       if (result === undefined) return { payloads: 0, identities: 0 }
@@ -112,8 +132,10 @@ export function createRetention({ database, axis, inbox, monotonic }: Target): R
       own = advance(cursor, passes ? batch : { ...batch, held: 0, last: undefined }, examined === limit)
       return { payloads, identities: changed, ...(held > 0 && { held }) }
     },
-    runForGroups({ retentionMs, dedupRetentionMs, limit }, { groups, isExcluded, after }) {
+    async runForGroups(request, { groups, isExcluded, after }, elsewhere) {
+      const { retentionMs, dedupRetentionMs, limit } = request
       const given = JSON.parse(after ?? '{}') as Cursor
+      const ended = elsewhere && (await askOthers(elsewhere, request, given))
       const isChosen = `(${groupOf('m')} = any ($5::text[])) <> $6::boolean`
       const chosen = `select w.seq from w join ${axis.message} m using (seq) where ${isChosen}`
       const valuesOf = (ageMs: number, position = start): unknown[] => [
@@ -135,8 +157,11 @@ export function createRetention({ database, axis, inbox, monotonic }: Target): R
         const cursor = { ...given, payloads: first.last ?? given.payloads }
         // The second position must not pass a row whose payload is still to be deleted.
         if (first.examined === limit) return { examined: limit, next: JSON.stringify(cursor) }
-        const clauses = `${window('d.payload_deleted')}, ${identities(isChosen)}`
-        const batch = await examine(run, clauses, countHeld, valuesOf(dedupRetentionMs, cursor.identities))
+        const clauses = `${window('d.payload_deleted')}, ${identities(isChosen, '$7')}`
+        const batch = await examine(run, clauses, countHeld, [
+          ...valuesOf(dedupRetentionMs, cursor.identities),
+          ended ?? null,
+        ])
         return {
           examined: batch.examined,
           next: JSON.stringify(advance(cursor, batch, batch.examined === limit)),

@@ -7,7 +7,7 @@ import {
   createKeyedQueue,
   timerLimits,
 } from '@litebus/core/internal'
-import { lastEndOf } from '../schema/current/senders.ts'
+import { isUnknownSender, lastEndOf, mayBeElsewhere } from '../schema/current/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
@@ -164,10 +164,12 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`
   // A call whose sender can still repeat it moves back in the index by age, so it is read once in `callMs`.
   const callsBefore = `now() - ${ms(timerLimits.callMs)}`
+  const oldCalls = `select id, sender_id from ${timerCall} where called_at < ${callsBefore} order by called_at limit ${String(pruneBatch)}`
+  const unknownSendersSql = `select distinct c.sender_id::text from (${oldCalls}) c where ${isUnknownSender(inbox, 'c.sender_id')}`
   const pruneSql = `with calls as materialized (
-        select c.id, coalesce(${lastEndOf(inbox, 'array[c.sender_id]')}, '-infinity') as ended_at from (
-          select id, sender_id from ${timerCall} where called_at < ${callsBefore}
-          order by called_at limit ${String(pruneBatch)} for update skip locked) c),
+        select c.id, case when ${mayBeElsewhere(inbox, 'c.sender_id', '$1')} then now()
+          else coalesce(${lastEndOf(inbox, 'array[c.sender_id]')}, '-infinity') end as ended_at
+        from (${oldCalls} for update skip locked) c),
       expired as (delete from ${timerCall} where id = any (array(select id from calls where ended_at < ${callsBefore}))),
       held as (update ${timerCall} t set first_called_at = coalesce(t.first_called_at, t.called_at), called_at = least(now(), c.ended_at)
         from calls c where t.id = c.id and t.id = any (array(select id from calls where ended_at >= ${callsBefore}))),
@@ -209,8 +211,12 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
         return (await run(text, [contractName, key, uniqueSendPrefix + key])).length > 0
       })
     },
-    prune: async () =>
-      Number((await withPlannerSettings(database, 'prune timers')(pruneSql, []))[0]?.[0]) === pruneBatch,
+    async prune(elsewhere) {
+      const run = withPlannerSettings(database, 'prune timers')
+      const senders = elsewhere && (await run(unknownSendersSql, [])).map(([id]) => String(id))
+      const ended = senders && (await elsewhere(senders, timerLimits.callMs))
+      return Number((await run(pruneSql, [ended ?? null]))[0]?.[0]) === pruneBatch
+    },
     async findUnstarted(rowIds) {
       const [[rows] = []] = await read(`select ${unstartedAmong(names, '$1::uuid[]')}`, [rowIds])
       return JSON.parse(rows ?? '[]') as UnstartedRow[]

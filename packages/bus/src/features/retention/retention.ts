@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { OptionsError, type Logger, type RetentionRequest } from '@litebus/core'
-import { type Axis, createLogThrottle } from '@litebus/core/adapter'
+import { type Axis, type EndedElsewhere, createLogThrottle } from '@litebus/core/adapter'
 import { warnOfProlongedRetention } from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import { retentionTask, type Occasion, type Task } from '../../background/tasks.ts'
@@ -32,6 +32,7 @@ const scriptMs = 60_000
 export function createRetention<TTransaction>(
   plan: BusPlan<TTransaction>,
   logger: Logger,
+  elsewhere: EndedElsewhere | undefined,
 ): Feature<TTransaction> {
   const { groups, options, storage } = plan
   const own = new Map<string, Times>()
@@ -60,7 +61,7 @@ export function createRetention<TTransaction>(
   return {
     tasks: [
       recordingTask(own, storage.streams),
-      ...axes.map((axis) => deletionTask(axis, own, plan, logger)),
+      ...axes.map((axis) => deletionTask(axis, own, plan, { logger, elsewhere })),
     ],
     describe: () => ({ ...longestRetention(plan), deletesFrom }),
   }
@@ -74,7 +75,7 @@ function deletionTask<TTransaction>(
   axis: Axis,
   own: TimesByScope,
   { storage, options }: BusPlan<TTransaction>,
-  logger: Logger,
+  { logger, elsewhere }: { readonly logger: Logger; readonly elsewhere: EndedElsewhere | undefined },
 ): Task {
   const throttle = createLogThrottle(options.clock, Infinity)
   const warnOnce = (text: string): void => {
@@ -99,7 +100,11 @@ function deletionTask<TTransaction>(
             `this process deletes nothing from the ${axis}, because another process has set ${optionOf(scope)}.retention to false: set it here too, or to true to delete old ones`,
           )
       } else if (policies.length === 1) {
-        const { payloads, identities, held = 0 } = await storage[axis].runRetention({ ...times, limit })
+        const {
+          payloads,
+          identities,
+          held = 0,
+        } = await storage[axis].runRetention({ ...times, limit }, elsewhere)
         most = Math.max(payloads, identities + held)
       } else {
         const selection = {
@@ -110,6 +115,7 @@ function deletionTask<TTransaction>(
         const { examined, next } = await storage.inbox.runGroupRetention(
           { ...times, limit },
           { ...selection, after: positions.get(key) },
+          elsewhere,
         )
         positions.set(key, next)
         most = Math.max(most, examined)

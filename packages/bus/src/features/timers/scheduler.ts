@@ -8,6 +8,7 @@ import {
   createLogThrottle,
   inFreshContext,
   withTimeoutOr,
+  type EndedElsewhere,
 } from '@litebus/core/adapter'
 import { copyForGroup, createKeyedQueue } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
@@ -67,7 +68,7 @@ export function createScheduler<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   logger: Logger,
-  { ingresses, withholds }: Receiving,
+  { ingresses, withholds, elsewhere }: Receiving & { readonly elsewhere?: EndedElsewhere },
 ): Scheduler | undefined {
   const { options, storage, local } = plan
   const { clock, transport } = options
@@ -202,7 +203,9 @@ export function createScheduler<TTransaction>(
   }
   const run = async (): Promise<unknown> => !stopping.signal.aborted && (running = pass().catch(timersFailed))
   const prune = (): Promise<boolean> =>
-    timers.prune().catch((error: unknown) => report(error, { doing: 'prune timers' }).then(() => false))
+    timers
+      .prune(elsewhere)
+      .catch((error: unknown) => report(error, { doing: 'prune timers' }).then(() => false))
   const atStart = { after: started.promise, firstMs: 0 }
   const digests = schedules.map(scheduleDigest)
   return {

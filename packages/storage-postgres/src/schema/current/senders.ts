@@ -27,3 +27,13 @@ export function lastEndOf({ message, done }: AxisNames, ids: string): string {
       union select r.* from chain, ${endOf('chain.moved_to')})
     select max(chain.ended_at) from chain)`
 }
+
+/** Whether the id of a sender, which may be null, is missing from the inbox. */
+export function isUnknownSender({ message }: AxisNames, id: string): string {
+  return `(${id} is not null and not exists (select from ${message} s where s.id = ${id} ${rowByRow}))`
+}
+
+/** Whether a sender may be active in another partition. `ended` is the answer of `EndedElsewhere`, or null without partitions. */
+export function mayBeElsewhere(inbox: AxisNames, id: string, ended: string): string {
+  return `(${ended}::uuid[] is not null and ${isUnknownSender(inbox, id)} and ${id} not in (select unnest(${ended}::uuid[])))`
+}
