@@ -57,6 +57,7 @@ jobs:
             mysql-faults,
             mysql-features,
             mariadb-features,
+            postgres-19,
           ]
     runs-on: ubuntu-24.04
     timeout-minutes: 40

@@ -3,6 +3,7 @@ import { cp, readdir } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { cachedPackage } from '../cached-packages.ts'
 import { findProgram } from '../find-program.ts'
 import { runCommand } from '../run-command.ts'
 import type { PostgresAccount } from './postgres-account.ts'
@@ -32,9 +33,20 @@ export async function olderBinaries(version: OlderVersion, home: string): Promis
   return join(prefix, 'bin')
 }
 
-/** The folder with `initdb` and `postgres`: that of the npm package for this platform, else Debian's newest. */
+/**
+ * The folder with `initdb` and `postgres`: that of the npm package for this platform, else Debian's newest.
+ * `LITEBUS_TEST_POSTGRES` selects another version of that package.
+ */
 export async function findPostgresBinaries(): Promise<string | undefined> {
-  return (await fromNpm()) ?? (await fromDebian())
+  const version = process.env['LITEBUS_TEST_POSTGRES']
+  return version === undefined ? ((await fromNpm()) ?? (await fromDebian())) : otherVersion(version)
+}
+
+async function otherVersion(version: string): Promise<string> {
+  const folder = await cachedPackage(npmPackage, version)
+  // Its install script creates the links to its libraries, which a tarball of npm cannot contain.
+  await runCommand(process.execPath, ['scripts/hydrate-symlinks.js'], { cwd: folder })
+  return join(folder, 'native', 'bin')
 }
 
 async function fromNpm(): Promise<string | undefined> {

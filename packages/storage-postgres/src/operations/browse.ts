@@ -10,7 +10,7 @@ import {
   type SelectionSql,
 } from '../admin/selection-sql.ts'
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
-import { blockingLetters, hasLane, rowsOfLane } from '../schema/current/function-parts.ts'
+import { blockingLetters, rowsOfLane, selectsLanes } from '../schema/current/function-parts.ts'
 import { needsLifetime } from '../schema/current/lifetime-parts.ts'
 import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
 import { contractPrefix, isOfKind, kindsInQueue, orderInKind } from '../schema/current/queue-kinds.ts'
@@ -205,7 +205,7 @@ function frontSql(names: AxisNames): string {
 function behindWorkflowsSql(names: AxisNames): string {
   const { queue, message } = names
   return `select min(b.seq) as seq, 1 as n
-    from (select w.seq, w.lane, w.lifetime from ${queue} w where w.due_at > now() and ${hasLane} limit 5000) w,
+    from (select w.seq, w.lane, w.lifetime from ${queue} w where w.due_at > now() and ${selectsLanes} limit 5000) w,
       lateral (select q.seq, q.due_at from ${queue} q where ${rowsOfLane('w.lane', 'w.seq + 1')} order by q.lane, q.seq limit 1) b,
       lateral (select m.contract_name from ${message} m
         where m.seq = w.seq and m.step_writer = 'workflow' and m.step_activity in ('sleep', 'signal', 'children') offset 0) m

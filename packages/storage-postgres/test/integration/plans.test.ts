@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import type { NewMessage } from '@litebus/core/adapter'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'
@@ -142,4 +143,17 @@ describe.each([
   it.each(calls)('%s', async (_name, given, call) => {
     expect(await rowsReadBy(given, call)).toBeLessThan(200)
   })
+})
+
+it('the search for messages without a saga key does not read the delayed messages of other groups', async () => {
+  const [timeout = { id: '' }] = messagesOf(undefined, 1)
+  await storage.inbox.append([{ ...timeout, group: 'saga' } as NewMessage])
+  await client.query(`update ${queue} set due_at = now() + interval '1 day' where group_name = ''`)
+  await client.query(`vacuum analyze ${queue}`)
+  await client.query('begin')
+  const before = await rowsRead()
+  await client.query(`select "${schema}".saga_all_unkeyed($1)`, [timeout.id])
+  const read = (await rowsRead()) - before
+  await client.query('rollback')
+  expect(read).toBeLessThan(200)
 })

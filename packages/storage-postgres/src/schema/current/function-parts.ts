@@ -76,6 +76,9 @@ export function rowsOfLane(lane: string, from: string): string {
  */
 export const hasLane = '(lane is null) is false'
 
+/** The same for a query. PostgreSQL 19 simplifies the condition of that index to the second form, and earlier versions need the first. */
+export const selectsLanes: string = `${hasLane} and lane is not null`
+
 /** Without its queue row, a lease can be neither renewed nor settled. The trigger `wake_key` replaces an anchor. */
 export function cancelAsOperator({ queue, dead }: AxisNames, seqs: string): string {
   const [category, code] = [literal(cancelledByOperator.category), literal(cancelledByOperator.code)]

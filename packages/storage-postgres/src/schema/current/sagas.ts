@@ -2,7 +2,7 @@ import { cancelledByOperator, sagaPrefix } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { laneIdSql, priorityCodes } from '../../sql/stored-message.ts'
 import { freeId } from './free-id.ts'
-import { leasingSettings } from './function-parts.ts'
+import { leasingSettings, selectsLanes } from './function-parts.ts'
 import { membersOf } from './json-members.ts'
 import { lineOrder, lineSettings } from './line.ts'
 import { hasField, hasSagaKey } from './message-columns.ts'
@@ -52,7 +52,7 @@ function unkeyedFunction(names: Names): string {
   const fronts = [
     'q.lane is null and q.due_at is null order by q.seq + 0',
     'q.lane is null and q.due_at is not null order by q.due_at',
-    '(q.lane is null) is false and q.due_at is not null order by q.due_at',
+    `${selectsLanes} and q.due_at is not null order by q.due_at`,
     ...Object.values(priorityCodes).map(
       (priority) => `q.priority = ${String(priority)} and not q.is_asleep order by ${lineOrder}`,
     ),
