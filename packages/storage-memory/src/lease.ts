@@ -98,6 +98,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
     lease: { id: row.message.id, sequence: String(row.sequence), owner: request.owner, generation },
     message: { ...row.message, body: Uint8Array.from(row.message.body) },
     attempt: row.attempts,
+    ...(row.losses > 0 && { lostLeases: row.losses }),
     ...(row.refundedRuns?.aborted !== undefined && { abortedRuns: row.refundedRuns.aborted }),
     ...((row.hasWriter === true || row.workflow !== undefined) && { hasSteps: true }),
     suspect,

@@ -51,6 +51,19 @@ describe.each(storageKinds)('a job in %s', (kind) => {
     },
   )
 
+  it('is not missed in silence by a signal without its tenant, however many tenants have keys', async () => {
+    await using storage = await testStorage(kind)
+    await using bus = await createTestBus({ ...storage.forTestBus(), handlers: [workflow(waits)] })
+    const keyOf = (n: number) => ({ tenantId: String(1e4 + n), idempotency: { key: String(n) } })
+    await bus.sendBatch(
+      job,
+      Array.from({ length: 1001 }, (_, message) => ({ message, options: keyOf(message) })),
+    )
+    await expect(sendSignal(bus, note, 'paid', { job, idempotencyKey: '1000' })).rejects.toThrow(
+      'only a tenant has this key',
+    )
+  })
+
   if (canPartition(kind))
     it('is found by its key in the partition of its tenant', async () => {
       await using home = await testStorage(kind)

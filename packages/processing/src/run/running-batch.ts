@@ -16,7 +16,10 @@ export interface RunningBatch {
   dispatch(): Promise<DispatchOutcome>
 }
 
-/** A message that has failed before, or may crash the process, runs alone. */
+/**
+ * A message that has failed before, or may crash the process, runs alone. One crash is no such failure, since it costs each leased
+ * message an attempt. If the batch crashes the process again, its messages become suspects.
+ */
 function mayShare(
   { envelope, expiredHere, lostInStore, mayStore, policy }: HeldWork,
   isolated: ReadonlySet<string>,
@@ -24,7 +27,8 @@ function mayShare(
   // A batch that fails runs again in halves.
   if (policy.isSingleAttempt) return false
   if (mayStore !== 'now' || isolated.has(envelope.message.id)) return false
-  return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
+  const { attempt, lostLeases = 0, suspect } = envelope
+  return attempt <= 1 + lostLeases && !suspect && !expiredHere && !lostInStore
 }
 
 /** A batch that a stop has aborted may be too long for its worker. Each try costs a whole run, so it shrinks fast. */

@@ -105,7 +105,7 @@ export async function decodeLeased(
   for (let index = 0; index < rows.length - 1; index += 1) {
     const row = rows[index]
     if (row === undefined) continue
-    const [sequence, runs, firstFailure] = row
+    const [sequence, runs, failures] = row
     const [attempt, abortedRuns = '0', stepWriter] = runs?.includes(' ') === true ? runs.split(' ') : [runs]
     const lease = shortLived({ id: String(row[3]), sequence: String(sequence), owner, generation })
     let message: StoredMessage
@@ -118,12 +118,18 @@ export async function decodeLeased(
     const envelope = shortLived({ lease, message, attempt: Number(attempt), suspect })
     if (stepWriter !== undefined) Object.assign(envelope, { hasSteps: true })
     if (abortedRuns !== '0') Object.assign(envelope, { abortedRuns: Number(abortedRuns) })
-    envelopes.push(
-      firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
-    )
+    envelopes.push(failures == null ? envelope : { ...envelope, ...readFailures(failures) })
   }
   const [server = '', snapshot] = rows.at(-1)?.[13]?.split(' ') ?? []
   return { envelopes, header, unreadable, server, snapshot: readSnapshot(snapshot) }
+}
+
+function readFailures(text: string): Pick<LeasedEnvelope, 'firstFailureAt' | 'lostLeases'> {
+  const [firstAt, losses] = text.split(' ')
+  return {
+    firstFailureAt: new Date(Number(firstAt)),
+    ...(losses !== undefined && { lostLeases: Number(losses) }),
+  }
 }
 
 /**

@@ -90,7 +90,10 @@ export const fairTenantCases: readonly StoreCase[] = [
       await fixture.inbox.append([aMessage({ tenantId: 'a', ...keyOf(0) })])
       for (const attempt of [1, 2, 3]) {
         const leased = only((await leaseSoon(fixture, fixture.inbox, { ...request, leaseMs: 50 })).envelopes)
-        deepStrictEqual([leased.attempt, leased.suspect], [attempt, attempt === 3])
+        deepStrictEqual(
+          [leased.attempt, leased.lostLeases ?? 0, leased.suspect],
+          [attempt, attempt - 1, attempt === 3],
+        )
       }
     },
   })),

@@ -196,7 +196,9 @@ export function portFaults(name: string, value: unknown, { members }: PortRule):
     isList ? Object.fromEntries(members.map((one) => [one, true])) : members,
   )
   if (missing.length === 0) return []
-  const remedy = isList ? '' : ': implement them or, in a wrapper, pass them on'
+  const remedy = isList
+    ? ''
+    : ': update all LiteBus packages together; in your own adapter, implement them, and in a wrapper, pass them on'
   return [`${expected}, found one without ${missing.join(', ')}${remedy}`]
 }
 
