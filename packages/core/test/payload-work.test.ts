@@ -51,7 +51,7 @@ test('the check that a schema restores dates does not format the path of each', 
   const growth = await growthOf((size) => {
     const contract = contractOf(() => deepList(size, { at: new Date(0) }))
     const formatted = jest.spyOn(RegExp.prototype, 'test')
-    void encodePayload(contract, deepList(size, { at: new Date(0) }), true)
+    void encodePayload(contract, deepList(size, { at: new Date(0) }))
     return formatted.mock.calls.length
   })
   expect(growth).toBeLessThan(15)
@@ -73,7 +73,7 @@ test.each([
 ])('the validations of a payload do not grow with its %s', async (_, payloadOf, parserOf) => {
   const growth = await growthOf(async (size) => {
     const parse = jest.fn(parserOf(size))
-    await encodePayload(contractOf(parse), payloadOf(size), true)
+    await encodePayload(contractOf(parse), payloadOf(size))
     return parse.mock.calls.length
   })
   expect(growth).toBeLessThanOrEqual(1)

@@ -4,6 +4,7 @@
  * The work has to grow with the size of the payload, and no faster, because each run of a workflow repeats it. So no function
  * here copies a container twice, or follows a path from the root for each member. None recurses, since a payload can have any depth.
  */
+import { storedOf } from '../values/stand-in.ts'
 
 /** The keys that lead from the root of a value to one of its members. */
 type Path = readonly string[]
@@ -33,7 +34,7 @@ const maxFullPath = 250
 
 /** Whether a value is an array or a plain object. */
 export function isContainer(value: unknown): value is Container {
-  if (typeof value !== 'object' || value === null) return false
+  if (typeof value !== 'object' || value === null || storedOf(value) !== undefined) return false
   const prototype = Reflect.getPrototypeOf(value)
   return Array.isArray(value) || prototype === null || Reflect.getPrototypeOf(prototype) === null
 }

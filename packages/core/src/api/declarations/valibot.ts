@@ -1,0 +1,75 @@
+/* Reads the schemas of valibot, whose members are part of its API. */
+import { anything, unknownCode, type Default, type Outline, type Shape } from './outline.ts'
+
+/** A schema or action of valibot. */
+export interface ValibotNode {
+  readonly kind: string
+  readonly type: string
+  readonly async?: boolean
+  readonly pipe?: readonly [ValibotNode, ...ValibotNode[]]
+  readonly entries?: Readonly<Record<string, object>>
+  readonly items?: Readonly<Record<string, object>>
+  readonly item?: object
+  readonly key?: object | string
+  readonly value?: object
+  readonly rest?: object
+  readonly wrapped?: object
+  readonly options?: readonly object[]
+  readonly literal?: unknown
+  readonly default?: unknown
+  readonly getter?: () => object
+}
+
+const scalars = /^(?:string|number|bigint|boolean|symbol|date|null|undefined|void|never|nan|picklist|enum)$/u
+const optionals = /^(?:optional|exact_optional|nullish|undefinedable)$/u
+
+/** The outline of a node. `resultForNothing` validates `undefined` with it. */
+export function outlineOfValibot(node: ValibotNode, resultForNothing: () => unknown): Outline {
+  const outline = withoutFallback(node)
+  if (!('fallback' in node) || outline.default !== undefined) return outline
+  return { ...outline, converts: true, default: { make: resultForNothing, bypasses: node, isFallback: true } }
+}
+
+function withoutFallback(node: ValibotNode): Outline {
+  const { type, pipe, wrapped, options, getter } = node
+  if (pipe !== undefined) {
+    const [first, second] = pipe
+    // Nothing reads the value before the second node does.
+    const isTransparent = /^(?:any|unknown)$/u.test(first.type) && !first.pipe && second?.kind === 'schema'
+    return {
+      inner: [isTransparent ? second : first],
+      converts: pipe
+        .slice(1)
+        .some((item) => /^(?:transformation|schema)$/u.test(item.kind) && !isLabel(item)),
+    }
+  }
+  if (scalars.test(type)) return {}
+  if (type === 'literal') return { literals: [node.literal] }
+  if (wrapped !== undefined) return { inner: [wrapped], default: defaultOf(node) }
+  if (options !== undefined) return { inner: options }
+  // A getter with a parameter chooses the schema by the input.
+  if (getter !== undefined)
+    return getter.length === 0 && node.async !== true ? { inner: [getter()] } : unknownCode
+  const shape = shapeOf(node)
+  return shape === undefined ? { reads: 'all' } : { shape }
+}
+
+/** These transformations change only the type. */
+function isLabel({ type }: ValibotNode): boolean {
+  return /^(?:brand|flavor|readonly)$/u.test(type)
+}
+
+function defaultOf({ type, default: given }: ValibotNode): Default | null | undefined {
+  if (!optionals.test(type)) return undefined
+  if (given === undefined) return null
+  return { make: () => (typeof given === 'function' ? (given as () => unknown)() : given) }
+}
+
+function shapeOf({ type, entries, items, item, key, value, rest }: ValibotNode): Shape | undefined {
+  const others = type.startsWith('loose') ? anything : (rest ?? item ?? value)
+  const keys = key as object | undefined
+  if (type === 'set' || type === 'map') return { kind: type, keys, rest: value }
+  if (type === 'record' || entries !== undefined)
+    return { kind: 'object', named: entries, keys, rest: others }
+  return (items ?? item) && { kind: 'list', named: items, rest: others }
+}
