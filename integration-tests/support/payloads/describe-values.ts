@@ -45,7 +45,7 @@ const tenMegabytes = 'ž'.repeat(5 * 1024 * 1024)
 async function carry<TTransaction>(
   store: InboxStore<TTransaction>,
   { contract, message }: { readonly contract: MessageContract<unknown>; readonly message: unknown },
-  options: Pick<InboxOptions<never>, 'strictPayloads' | 'maxMessageBytes'> = {},
+  options: Pick<InboxOptions<never>, 'maxMessageBytes'> = {},
 ) {
   const warnings: unknown[] = []
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => warnings.push(fields) }
@@ -96,42 +96,27 @@ export function describeValues<TTransaction>(open: () => InboxStore<TTransaction
     expect(arrived).toStrictEqual([message])
   })
 
-  const changed = { at, counts: new Map([['a', 1]]), total: Number.NaN, list: [undefined] }
-  const losses =
-    'message.at: a Date becomes text, message.counts: a Map becomes {}, message.total: NaN becomes null, message.list[0]: undefined becomes null'
-
-  test('values that JSON changes are converted if strictPayloads is false', async () => {
-    const { arrived, warnings } = await carry(
-      open(),
-      { contract: json, message: changed },
-      { strictPayloads: false },
-    )
-    expect(arrived).toStrictEqual([{ at: at.toISOString(), counts: {}, total: null, list: [null] }])
+  test('values that JSON lacks keep their types', async () => {
+    const message = { at, counts: new Map([['a', 2n ** 80n]]), total: Number.NaN, list: [undefined] }
+    const { arrived, warnings } = await carry(open(), { contract: json, message })
+    expect(arrived).toStrictEqual([message])
     expect(warnings).toEqual([])
   })
 
-  const refused: readonly (readonly [
-    string,
-    unknown,
-    Pick<InboxOptions<never>, 'strictPayloads'>,
-    string,
-  ])[] = [
-    ['what JSON changes', changed, {}, `found ${losses}; convert it`],
-    ['a big integer', { ids: [1n] }, {}, 'found message.ids[0]: a bigint has no JSON; convert it'],
-    ['text of 10 MB, by default', tenMegabytes, {}, 'found 10485762; raise maxMessageBytes'],
-    ['nothing', undefined, {}, 'found message: undefined has no JSON; convert it'],
+  const refused: readonly (readonly [string, unknown, string])[] = [
+    ['text of 10 MB, by default', tenMegabytes, 'found 10485762; raise maxMessageBytes'],
+    ['nothing', undefined, 'found undefined; send null'],
     [
       'a promise that nobody awaited',
       Promise.resolve(1),
-      {},
-      'found message: a Promise becomes {}; convert it',
+      'found message: an instance of Promise; convert it',
     ],
-    ['what contains itself', circular, {}, 'found a value that contains itself; convert it'],
+    ['what contains itself', circular, 'found message.self: a value that contains itself; convert it'],
   ]
-  test.each(refused)('%s is refused before anything is written', async (_, message, options, sentence) => {
+  test.each(refused)('%s is refused before anything is written', async (_, message, sentence) => {
     const store = open()
     const before = await store.statusCounts()
-    await expect(carry(store, { contract: json, message }, options)).rejects.toThrow(sentence)
+    await expect(carry(store, { contract: json, message })).rejects.toThrow(sentence)
     expect(await store.statusCounts()).toEqual(before)
   })
 }

@@ -13,7 +13,6 @@ function begin() {
       clock: manualClock(),
       encrypt: (text) => text,
       maxBytes: 1000,
-      isStrict: true,
     },
     [],
   )

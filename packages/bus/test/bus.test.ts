@@ -85,15 +85,6 @@ describe('a bus', () => {
     expect(stopped).toBe(true)
   })
 
-  it('refuses what JSON would change, with strictPayloads', async () => {
-    const bus = createBus({
-      storage: memoryStorage(),
-      handlers: [firstOrder().handler],
-      strictPayloads: true,
-    })
-    await expect(bus.send(orderPlaced, { id: new Map() as never })).rejects.toThrow('a Map becomes {}')
-  })
-
   it('sends and receives bodies as large as maxMessageBytes allows', async () => {
     const { promise, handler } = firstOrder()
     const bus = createBus({

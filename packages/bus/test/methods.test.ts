@@ -127,7 +127,7 @@ it('a generic function can declare the handler of a job', async () => {
 it('a job needs no payload, but another message does', async () => {
   const sweep = defineJob<void, string>({ name: 'sweep', version: 1 })
   const handlers = [defineHandler({ contract: sweep, handle: () => 'swept' })]
-  await using bus = await createTestBus({ handlers, sends: [note], strictPayloads: true })
+  await using bus = await createTestBus({ handlers, sends: [note] })
   const receipts = [
     await bus.send(sweep, undefined),
     await bus.schedule(sweep, undefined, { key: 'k', afterMs: 1 }),

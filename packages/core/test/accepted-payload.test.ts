@@ -18,6 +18,7 @@ const stored = async (input: unknown, result: unknown) => {
 test.each([
   [new Date(5)],
   [10n ** 30n],
+  [{ link: new URL('a:b'), bytes: new Uint8Array([1]) }],
   [[undefined, Number.NaN, -Infinity, null, '', ['date', 5]]],
   [new Map([[new Date(1), new Set([1n])]])],
   [{ bytes: Buffer.from([0, 255]), nested: { list: [{}] } }],
@@ -32,11 +33,26 @@ test('a result that equals its input takes no space', async () => {
 })
 
 test('a result with an instance of a class is not restored, but keeps its generated members', async () => {
-  const { accepted, restored } = await stored({ url: 'a:b' }, { url: new URL('a:b'), id: 'first' })
+  const { accepted, restored } = await stored({ url: 'a:b' }, { url: new Response(), id: 'first' })
   expect(restored).toBeUndefined()
   expect(withGenerated(Object.freeze({ url: 'new', id: 'second' }), accepted)).toEqual({
     url: 'new',
     id: 'first',
+  })
+})
+
+test('a generated member of any type keeps its first value', async () => {
+  const { accepted } = await stored({}, { link: new URL('a:first'), id: 'first' })
+  expect(withGenerated({ link: new URL('a:second'), id: 'second' }, accepted)).toStrictEqual({
+    link: new URL('a:first'),
+    id: 'first',
+  })
+})
+
+test('a result is recorded in the form that release 2.0 reads, if that has its types', async () => {
+  expect((await stored({}, { at: new Date(5) })).accepted).toEqual({
+    generated: [[['at'], ['date', 5]]],
+    value: [['object', ['list', ['list', 'at', ['date', 5]]]]],
   })
 })
 

@@ -147,7 +147,7 @@ describe('encodeMessage', () => {
 
   it.each([
     ['undefined', undefined],
-    ['a bigint', 1n],
+    ['a promise', Promise.resolve()],
     ['a function', () => 1],
     ['a cycle', cycle],
   ])('refuses %s before anything is written', async (_name, message) => {

@@ -1,8 +1,8 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { jsonLosses } from '../src/api/contracts/json-losses.ts'
 import { validateNow } from '../src/api/contracts/contract-registry.ts'
 import { errorText } from '../src/policies/error-text.ts'
 import { encodePayload } from '../src/api/payloads/encode-payload.ts'
+import { encodeValue } from '../src/api/values/encode-value.ts'
 import { defineContract } from '../src/index.ts'
 
 afterEach(() => {
@@ -39,7 +39,7 @@ test('the search for cycles does not compare each object with all its ancestors'
       compared += this.length
       return includes.call(this, item)
     })
-    const losses = jsonLosses(message)
+    const { losses } = encodeValue(message)
     const operations = size + compared
     expect(losses).toEqual([])
     return operations
@@ -57,26 +57,11 @@ test('the check that a schema restores dates does not format the path of each', 
   expect(growth).toBeLessThan(15)
 })
 
-test.each([
-  [
-    'undeclared fields',
-    (size: number) => deepList(size, { secret: 1 }),
-    (size: number) => () => deepList(size, {}),
-  ],
-  [
-    'keys that a transform consumes',
-    (size: number) => Object.fromEntries(Array.from({ length: size * 20 }, (_, n) => [`key${String(n)}`, n])),
-    () =>
-      (input: unknown): unknown =>
-        Object.values(input as object),
-  ],
-])('the validations of a payload do not grow with its %s', async (_, payloadOf, parserOf) => {
-  const growth = await growthOf(async (size) => {
-    const parse = jest.fn(parserOf(size))
-    await encodePayload(contractOf(parse), payloadOf(size))
-    return parse.mock.calls.length
-  })
-  expect(growth).toBeLessThanOrEqual(1)
+test('a schema that does not say what it reads is called once, with the payload itself', () => {
+  const parse = jest.fn(() => deepList(500, {}))
+  const payload = deepList(500, { secret: 1 })
+  expect(() => encodePayload(contractOf(parse), payload)).toThrow('to say whether it reads')
+  expect(parse).toHaveBeenCalledTimes(1)
 })
 
 // The steps of a regular expression cannot be counted. A search from each quote would take hours for this text.

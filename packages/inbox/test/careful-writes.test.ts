@@ -29,30 +29,17 @@ describe('a writer that requires a transaction', () => {
   })
 })
 
-const changed = [
-  ['a map', { lines: new Map([['secret', 1]]) }, 'message.lines: a Map becomes {}'],
-  ['a set', { tags: new Set(['secret']) }, 'message.tags: a Set becomes {}'],
-  ['NaN', { total: [1, Number.NaN] }, 'message.total[1]: NaN becomes null'],
-  ['infinity', -Infinity, 'message: -Infinity becomes null'],
-  ['a date', { order: { placed: new Date(0) } }, 'message.order.placed: a Date becomes text'],
-  ['an invalid date', { at: new Date(Number.NaN) }, 'message.at: an invalid Date becomes null'],
+const lost = [
+  ['a function', { send: () => 1 }, 'message.send: a function'],
+  ['a buffer', { image: new ArrayBuffer(2) }, 'message.image: an instance of ArrayBuffer'],
+  ['a file', { upload: new File(['secret'], 'a.txt') }, 'message.upload: an instance of File'],
+  ['a huge integer', [10n ** 10_000n], 'message[0]: a bigint of more than 10000 digits'],
+  ['a value under a key that may be personal data', { 'ann@example.org': Symbol() }, 'message.*: a symbol'],
   [
     'several values',
-    { at: new Date(0), lines: [{ total: Number.NaN }, new Map()] },
-    'message.at: a Date becomes text, message.lines[0].total: NaN becomes null, message.lines[1]: a Map becomes {}',
+    { at: new Date(0), lines: [{ answer: new Response() }, /a/] },
+    'message.lines[0].answer: an instance of Response, message.lines[1]: an instance of RegExp',
   ],
-  [
-    'a value under a key that may be personal data',
-    { 'ann@example.org': Number.NaN },
-    'message.*: NaN becomes null',
-  ],
-  ['an undefined array element', [undefined], 'message[0]: undefined becomes null'],
-  ['a function', { send: () => 1 }, 'message.send: a function is left out'],
-  ['bytes', { image: new Uint8Array(2) }, 'message.image: bytes become an object'],
-  ['a buffer', { image: new ArrayBuffer(2) }, 'message.image: bytes become an object'],
-  ['a response', { answer: new Response() }, 'message.answer: a Response becomes {}'],
-  ['a file', { upload: new File(['secret'], 'a.txt') }, 'message.upload: a File becomes {}'],
-  ['a URL', { link: new URL('https://example.org') }, 'message.link: a URL becomes the result of its toJSON'],
   [
     'a private field',
     new (class Money {
@@ -62,47 +49,23 @@ const changed = [
         return this.#cents
       }
     })(),
-    'message: a Money loses its methods, accessors and private fields',
+    'message: an instance of Money',
   ],
-  ['a sparse array', new Array<number>(1), 'message[0]: undefined becomes null'],
   [
     'the last of many values',
-    { lines: new Array<number>(20_000).fill(1), total: Number.NaN },
-    'message.total: NaN becomes null',
+    { lines: new Array<number>(20_000).fill(1), total: () => 1 },
+    'message.total: a function',
   ],
 ] as const
 
-describe('a message that JSON would change', () => {
-  it.each(changed)('because of %s is refused with its path', async (_, message, loss) => {
+describe('a message that cannot be stored whole', () => {
+  it.each(lost)('because of %s is refused with its path', async (_, message, loss) => {
     const { inbox, count } = inboxWith({})
     await expect(inbox.accept(anything, message)).rejects.toMatchObject({
       code: 'PAYLOAD_INVALID',
       message: expect.stringContaining(`found ${loss};`),
     })
     expect(await count()).toBe(0)
-  })
-
-  it('is written without a warning if strictPayloads is false', async () => {
-    const { inbox, logged, count } = inboxWith({ strictPayloads: false })
-    for (const [, message] of changed) await inbox.accept(anything, message)
-    expect(await count()).toBe(changed.length)
-    expect(logged).toEqual([])
-  })
-
-  it.each([
-    [new Map(), 'message.last: a Map becomes {}'],
-    [new Date(0), 'a Date becomes text'],
-  ])('is refused for %p even if it follows dates that its schema restores', async (last, loss) => {
-    const validate = (value: unknown) => {
-      const { dates, ...rest } = value as { readonly dates: readonly string[] }
-      return { value: { dates: dates.map((date) => new Date(date)), ...rest } }
-    }
-    const schema = { '~standard': { version: 1, vendor: 'test', validate } } as const
-    const dated = defineContract<unknown>({ name: 'dated', version: 1, schema })
-    const { inbox } = inboxWith({ contracts: [dated] })
-    const dates = Array.from({ length: 9 }, () => new Date(0))
-    await inbox.accept(dated, { dates })
-    await expect(inbox.accept(dated, { dates, last })).rejects.toThrow(loss)
   })
 
   it.each([

@@ -78,7 +78,7 @@ describe('a write that is refused', () => {
   it('for a message that cannot be serialized writes nothing', async () => {
     const loose = defineContract<unknown>({ name: 'loose', version: 1 })
     const { inbox, rows } = bench([loose])
-    await expect(inbox.accept(loose, { big: 1n })).rejects.toThrow(PayloadError)
+    await expect(inbox.accept(loose, { send: () => 1 })).rejects.toThrow(PayloadError)
     expect(await rows()).toEqual([])
   })
 

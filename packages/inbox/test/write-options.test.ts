@@ -77,7 +77,7 @@ describe('the options of a write', () => {
     expect(await rows()).toEqual([])
   })
 
-  it.each([Promise.resolve(order), new Map([['id', '1']]), new Set(['1'])])(
+  it.each([Promise.resolve(order), new WeakSet()])(
     'are not needed to refuse a message that JSON would turn into {}: %p',
     async (message) => {
       const { inbox, rows } = bench()

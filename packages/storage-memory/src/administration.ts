@@ -187,7 +187,8 @@ export function stripPayload(row: Row): void {
   row.signals = undefined
   row.output = undefined
   row.workflow = undefined
-  const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
+  const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace, sortedDigest } =
+    row.message
   row.message = {
     id,
     contractName,
@@ -197,6 +198,7 @@ export function stripPayload(row: Row): void {
     ...(tenantId === undefined ? {} : { tenantId }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
     ...(trace === undefined ? {} : { trace }),
+    ...(sortedDigest === undefined ? {} : { sortedDigest }),
   }
   row.payload = 'deleted'
 }

@@ -153,6 +153,7 @@ function eraseRows(state: AxisState, rows: readonly Row[], now: number): void {
     stripPayload(row)
     const identity = { ...row.message, ...(group !== undefined && { group }) }
     delete identity.trace
+    delete identity.sortedDigest
     row.message = identity
     state.history.forgetTexts(identity.id)
   }

@@ -305,8 +305,8 @@ describe(`the output of jobs in the tables of ${databaseKind}`, () => {
 
 describe('watch and reportOutput', () => {
   it.each([
-    ['a value that JSON would change', new Map(), 'that JSON can carry'],
-    ['a large value', 'x'.repeat(65_536), 'at most 65536 bytes'],
+    ['a value without a form in JSON', new Response(), 'an instance of Response'],
+    ['a large value', 'x'.repeat(65_536), 'more than 65536 bytes'],
     ['too much output', 'x'.repeat(65_000), 'at most 16777216 bytes'],
   ])('make %s a final failure, in a job and in a step', async (_, value, text) => {
     const flood = ({ reportOutput }: Pick<MessageBusContext, 'reportOutput'>): never => {

@@ -4,6 +4,7 @@ import { createBus, jobOf, reportProgress, sendBatch, type BusOptions } from '@l
 import {
   defineBatchHandler,
   defineHandler,
+  defineTransactionalHandler,
   defineJob,
   failureOf,
   reject,
@@ -213,31 +214,32 @@ it('a transactional job needs no second connection', async () => {
 })
 
 const dated = defineJob({ name: 'dated', version: 1, result: z.object({ at: z.coerce.date() }) })
-const refused = (text: string, code = 'RESULT_INVALID') => ({
-  failure: { code, text: expect.stringContaining(text) },
+const refused = (text: string) => ({
+  failure: { code: 'RESULT_INVALID', text: expect.stringContaining(text) },
 })
 
 it.each([
   [{ at: new Date(5) }, 1, succeeded({ at: new Date(5) })],
   [{ at: 'never' }, 1, refused('invalid result')],
-  [{ at: 'x'.repeat(4_200_000) }, 1, refused('a result of dated of at most 4194304 bytes')],
-  [{ at: 1n }, 1, refused('a bigint')],
-  [{ at: new Map() }, 1, refused('that JSON can carry')],
+  [{ at: 'x'.repeat(4_200_000) }, 1, refused('a value of more than 4194304 bytes')],
   [{ at: 5 }, 'x'.repeat(70_000), succeeded({ at: new Date(5) })],
-  [{ at: 5 }, Number.NaN, refused('progress that JSON can carry', 'PAYLOAD_INVALID')],
-])('results and progress are checked (%#)', async (result, progress, outcome) => {
-  const handler = defineHandler({
-    contract: dated,
-    maxAttempts: 1,
-    handle(_, context) {
-      reportProgress(context, progress)
-      return result
-    },
-  })
-  await using bus = createBus({ storage: memoryStorage(), handlers: [handler], logger: silentLogger })
-  await bus.start()
-  expect(await jobOf(bus, dated, (await bus.send(dated, 0)).id).wait(patiently)).toMatchObject(outcome)
-})
+  [{ at: 5 }, new Response(), succeeded({ at: new Date(5) })],
+])(
+  'a transactional handler fails for its result, and never for its progress (%#)',
+  async (result, progress, outcome) => {
+    const handler = defineTransactionalHandler({
+      contract: dated,
+      maxAttempts: 1,
+      handle(_, context) {
+        reportProgress(context, progress)
+        return result
+      },
+    })
+    await using bus = createBus({ storage: memoryStorage(), handlers: [handler], logger: silentLogger })
+    await bus.start()
+    expect(await jobOf(bus, dated, (await bus.send(dated, 0)).id).wait(patiently)).toMatchObject(outcome)
+  },
+)
 
 it('refuses set-ups that cannot work', () => {
   const storage = memoryStorage()

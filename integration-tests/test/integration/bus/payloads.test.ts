@@ -310,10 +310,10 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     await bus.schedule(timer, row, { key: 'k', afterMs: 0 })
     isSet = true
     const { id } = await bus.send(job, null)
-    await expect(sendSignal(bus, rawSignal, { at: new Date() }, { job, id })).rejects.toThrow(
-      'message.at: a Date',
+    await expect(sendSignal(bus, rawSignal, { at: new Response() }, { job, id })).rejects.toThrow(
+      'message.at: an instance of Response',
     )
-    await expect(bus.schedule(timer, new Set(), { key: 'l', afterMs: 0 })).rejects.toThrow('a Set becomes {}')
+    await expect(bus.schedule(timer, /a/, { key: 'l', afterMs: 0 })).rejects.toThrow('an instance of RegExp')
     await sendSignal(bus, signal, row, { job, id })
     await bus.runUntilIdle()
     expect(seen).toEqual([generated, generated])

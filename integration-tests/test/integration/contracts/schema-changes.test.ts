@@ -139,7 +139,18 @@ const ofZod: readonly Change<z.ZodType>[] = [
     { a: 1 },
   ],
   ['a narrower URL', z.url(), z.url({ protocol: /^https$/ }), 'unchecked', 'ftp://example.com'],
-  ['a date', z.date(), z.date(), 'conflict', new Date(0)],
+  ['a date', z.date(), z.date(), 'compatible', new Date(0)],
+  [
+    'a bigint',
+    z.object({ id: z.bigint() }),
+    z.strictObject({ id: z.bigint().nullable() }),
+    'compatible',
+    { id: 1n },
+  ],
+  ['a date becomes text', z.date(), z.string(), 'conflict', new Date(0)],
+  ['text becomes a date', z.iso.datetime(), z.date(), 'conflict', '2027-01-02T00:00:00Z'],
+  ['a coerced date becomes a date', z.coerce.date(), z.date(), 'conflict', new Date(0)],
+  ['a bigint becomes a date', z.array(z.bigint()), z.array(z.date()), 'conflict', [1n]],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
   [
     'a record becomes a union',
@@ -187,7 +198,6 @@ async function stateAfterSending(writer: StandardSchemaV1, reader: StandardSchem
     storage,
     logger: silentLogger,
     sends: [eventOf(writer)],
-    strictPayloads: false,
   })
   await using receiver = createBus({
     storage: storage.another(),

@@ -401,12 +401,6 @@ it.each<[string, Flow]>([
     'one wait for note',
     ({ receive }) => Promise.all(['a', 'b'].map((name) => receive(name, note, { timeoutMs: hour }))),
   ],
-  [
-    'JSON',
-    ({ transactionalStep }) =>
-      // @ts-expect-error -- a query result is no value
-      transactionalStep('a', () => Promise.resolve({ rows: [], rowCount: 1, types: new Map() })),
-  ],
 ])('a wrong call makes a dead letter that mentions %s, even if it is caught', async (text, flow) => {
   await using service = await open(
     'memory',

@@ -297,14 +297,12 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
 
 const many =
   (length: number, value: unknown): Flow =>
-  ({ step }) =>
-    Promise.all(Array.from({ length }, (_, index) => step(String(index), () => value)))
+  ({ transactionalStep }) =>
+    Promise.all(Array.from({ length }, (_, index) => transactionalStep(String(index), () => value)))
 
 it.each<[string, string, Flow]>([
   ['STEP_REPEATED', '"a" again', ({ step }) => step('a', Date.now).then(() => step('a', Date.now))],
-  ['STEP_VALUE_INVALID', 'at most 4194304 bytes', many(1, 'x'.repeat(2 ** 22))],
-  ['STEP_VALUE_INVALID', 'bigint', many(1, 1n)],
-  ['STEP_VALUE_INVALID', 'Map', many(1, new Map())],
+  ['STEP_VALUE_INVALID', 'more than 4194304 bytes', many(1, 'x'.repeat(2 ** 22))],
   ['STEP_VALUE_INVALID', 'in all steps', many(300, 'x'.repeat(60_000))],
   ['TOO_MANY_STEPS', '"1000" beyond', many(1001, 1)],
   ['STEP_INVALID', 'step name', ({ step }) => step('', Date.now)],

@@ -81,21 +81,31 @@ it.each([
   ['valibot', toStandardJsonSchema(v.object({ at: v.date() }))],
   ['ArkType', type({ at: 'Date' })],
 ])(
-  'refuses a date in %s, even unchanged or within one service, unless there is a serializer',
+  'describes a date in %s as text with a note, and refuses a reader that takes only text',
   async (_, schema) => {
     const own = documentOf('orders', { publishes: [eventOf(schema)], handlers: [handlerOf(eventOf(schema))] })
-    expect(await gate([own], [own])).toMatchObject(failing('"date", which JSON cannot carry'))
+    expect(await gate([own], [own])).toMatchObject({ code: 0 })
+    expect(JSON.stringify(own)).toMatch(
+      /"x-litebus-non-json":"date","type":"string","format":"date-time".*"\$litebus":/u,
+    )
+    const files = [orders(schema), billing(z.object({ at: z.string().nullable() }))]
+    expect(await gate(files, files)).toMatchObject(failing('sends the type "date"'))
     const serialized = both(schema, { serializer: { ...jsonSerializer } })
     expect(await gate(serialized, serialized)).toMatchObject({ code: 0 })
   },
 )
+
+it('refuses a type that no body can carry', async () => {
+  const files = both(z.object({ upload: z.file() }))
+  expect(await gate(files, files)).toMatchObject(failing('"file", which a body cannot carry'))
+})
 
 it.each([
   z.coerce.date(),
   z.date().or(z.string()),
   z.date().catch(new Date(0)),
   z.preprocess((text) => new Date(String(text)), z.date()),
-])('passes a date that the reader takes as text (%#)', async (at) => {
+])('passes a date for a reader that also takes text (%#)', async (at) => {
   const files = [orders(z.object({ at: z.date() })), billing(z.object({ at }))]
   expect(await gate(files, files)).toMatchObject({ code: 0 })
 })

@@ -20,11 +20,11 @@ type Schema = NonNullable<MessageContract<unknown>['schema']>
 async function stored(
   schema: Schema,
   message: unknown,
-  { serializer, ...options }: { serializer?: PayloadSerializer; strictPayloads?: boolean } = {},
+  { serializer }: { serializer?: PayloadSerializer } = {},
 ) {
   const contract = defineContract({ name: 'placed', version: 1, schema, ...(serializer && { serializer }) })
   const store = memoryStorage().outbox
-  await createOutbox({ store, contracts: [contract], logger, ...options }).enqueue(contract, message)
+  await createOutbox({ store, contracts: [contract], logger }).enqueue(contract, message)
   const { records } = await store.query({})
   return (serializer ?? jsonSerializer).deserialize(Buffer.from(records[0]?.message.body ?? []))
 }
@@ -70,7 +70,7 @@ describe('a stored payload', () => {
     ['a list', z.array(user), [row, { id: '8' }], [{ id: '7' }, { id: '8' }]],
     ['an entity of an ORM', user, new Entity(), { id: '7' }],
     ['a model with toJSON', user, { id: '7', toJSON: () => row }, { id: '7' }],
-    ['values that JSON would change', user, { ...row, at: new Date(), roles: new Set([1]) }, { id: '7' }],
+    ['values that need notes', user, { ...row, at: new Date(), roles: new Set([1]) }, { id: '7' }],
     ['inherited names', user, JSON.parse('{"id":"7","constructor":1,"__proto__":2}'), { id: '7' }],
     [
       'a transform to an object with private fields',
@@ -101,14 +101,6 @@ describe('a stored payload', () => {
       z.object({ locale: z.string().optional() }).transform((one) => new Bag(one)),
       row,
       {},
-    ],
-    [
-      'a copy of the input, and a transform that adds a URL',
-      z
-        .preprocess((one: object) => ({ ...one }), user)
-        .transform((one) => ({ ...one, link: new URL('app:/a') })),
-      row,
-      { id: '7' },
     ],
     ['a transform to text', user.transform(({ id }) => id), row, { id: '7' }],
     ['a transform that adds a secret', user.transform((one) => ({ ...one, key: 'k' })), row, { id: '7' }],
@@ -185,14 +177,6 @@ describe('a stored payload', () => {
     })
   })
 
-  it('has only the declared fields if strictPayloads is false', async () => {
-    const message = { ...row, at: new Date(0) }
-    expect(await stored(user.extend({ at: z.date() }), message, { strictPayloads: false })).toEqual({
-      id: '7',
-      at: '1970-01-01T00:00:00.000Z',
-    })
-  })
-
   it('keeps the fields that a loose schema passes on', async () => {
     expect(await stored(user.loose(), row)).toEqual(row)
   })
@@ -206,22 +190,45 @@ describe('a stored payload', () => {
     ['a field of any type', z.object({ id: z.any().default(() => randomUUID()) }), {}, { id: uuid }],
     ['a date', z.object({ at: z.coerce.date().default(() => new Date()) }), {}, { at: expect.any(String) }],
     [
-      'a constant that JSON cannot carry beside it',
+      'a constant that would need notes beside it',
       withId.extend({ count: z.bigint().default(1n), tags: z.set(z.string()).default(new Set()) }),
       {},
       { id: uuid },
+    ],
+    ['a transform that renames it', withId.transform(({ id }) => ({ paymentId: id })), {}, { id: uuid }],
+    ['z.date()', z.object({ at: z.date().default(() => new Date()) }), {}, { at: expect.any(Date) }],
+    [
+      'ArkType and a date',
+      type({ at: type('Date').default(() => new Date()) }),
+      {},
+      { at: expect.any(Date) },
+    ],
+    ['z.preprocess', z.preprocess((one) => one, withId), {}, { id: uuid }],
+    [
+      'a union',
+      z.union([withId.extend({ a: z.int() }), withId.extend({ b: z.int() })]),
+      { b: 1 },
+      { b: 1, id: uuid },
     ],
   ])('has the generated default with %s', async (_, schema, message, expected) => {
     expect(await stored(schema, message)).toEqual(expected)
   })
 
   it.each<[string, Schema]>([
-    ['message.paymentId', withId.transform(({ id }) => ({ paymentId: id }))],
-    ['message.id', withId.transform(({ id }) => ({ id: `pay-${id}` }))],
-    ['message.at', z.object({ at: z.date().default(() => new Date()) })],
+    [
+      'message.id',
+      z.object({
+        id: z
+          .string()
+          .transform((id) => `pay-${id}`)
+          .default(() => randomUUID()),
+      }),
+    ],
+    ['message.at', z.object({ at: z.string().transform(Number).default(Date.now) })],
+    ['message.id', z.union([withId, withId.extend({ b: z.int() })]).transform(({ id }) => ({ key: id }))],
+    ['message.id', type({ id: type.string.default(() => randomUUID()) }).pipe(({ id }) => ({ key: id }))],
   ])('is refused if each reader would generate another %s', async (path, schema) => {
     await expect(stored(schema, {})).rejects.toThrow(`generates ${path} anew`)
-    expect(await stored(schema, {}, { strictPayloads: false })).toEqual({})
   })
 
   it('is not refused if the clock moves between two validations of a schema that derives an age', async () => {
@@ -238,9 +245,20 @@ describe('a stored payload', () => {
     }
   })
 
-  it('is refused if a transform adds a random number', async () => {
-    const schema = z.object({}).transform(() => ({ share: Math.random() }))
-    await expect(stored(schema, {})).rejects.toThrow('generates message.share anew')
+  const handWritten: Schema = {
+    '~standard': {
+      version: 1,
+      vendor: 'test',
+      validate: (one) => ({ value: { id: (one as typeof row).id } }),
+    },
+  }
+
+  it.each<[string, Schema]>([
+    ['z.preprocess', z.preprocess((one) => one, user)],
+    ['a schema of another library', handWritten],
+  ])('is refused if %s drops a field that it may have read', async (_, schema) => {
+    await expect(stored(schema, row)).rejects.toThrow('to say whether it reads message.passwordHash')
+    expect(await stored(schema, { id: '7' })).toEqual({ id: '7' })
   })
 
   it('is taken at the call, also with an asynchronous schema', async () => {

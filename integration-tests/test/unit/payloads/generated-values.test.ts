@@ -1,4 +1,5 @@
 /* Sends seeded values. Each has to arrive as the schema's library itself reads the original, or its send has to throw. */
+import { inspect } from 'node:util'
 import { expect, test } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import {
@@ -25,11 +26,31 @@ function generator(seed: number) {
   const random = seededRandom(seed)
   const below = (limit: number) => Math.floor(random() * limit)
   const pick = <T>(items: readonly T[]) => items[below(items.length)] as T
-  const safe = [null, true, false, 0, 1.5, -7, 2 ** 60, 1e21, 1e-7, '', 'ž 🎉', '\ud800', '9007199254740993']
+  const safe: unknown[] = [
+    null,
+    true,
+    false,
+    0,
+    1.5,
+    -7,
+    2 ** 60,
+    1e21,
+    1e-7,
+    '',
+    'ž 🎉',
+    '\ud800',
+    '9007199254740993',
+  ]
+  const typed = [Number.NaN, Infinity, 1n, new Date(5), new Date(Number.NaN), new Set([1]), new Map([[1, 2]])]
+  safe.push(...typed, new URL('https://example.org'), Buffer.from('a'), [undefined])
   const unsafe = [
-    ...[Number.NaN, Infinity, 1n, new Date(5), new Date(Number.NaN), new Set([1]), new Map([[1, 2]])],
-    ...[new Money(), new URL('https://example.org'), Buffer.from('a'), /a/, new Error('e'), new Blob(['a'])],
-    ...[[undefined], () => 1, Symbol('s'), Object('boxed') as object],
+    new Money(),
+    /a/,
+    new Error('e'),
+    new Blob(['a']),
+    () => 1,
+    Symbol('s'),
+    Object('boxed') as object,
   ]
   return () => {
     let isSafe = true
@@ -52,9 +73,7 @@ function generator(seed: number) {
       id: String(below(100)),
       data: anything(3),
       lines: Array.from({ length: below(3) }, line),
-      ...sometimes('at', () =>
-        pick([() => new Date(5).toISOString(), () => ((isSafe = false), new Date(5))])(),
-      ),
+      ...sometimes('at', () => pick([() => new Date(5).toISOString(), () => new Date(5)])()),
       ...sometimes('secret', () => anything(2)),
     }
     return { message, isSafe }
@@ -124,7 +143,9 @@ test.each<[string, MessageContract<unknown>['schema'], boolean]>([
     }
     await bus.drain()
     const meant = (await schema?.['~standard'].validate(message)) ?? { value: message }
-    expect(arrived.splice(0)).toEqual([Reflect.get(meant, 'value')])
+    // No matcher takes two invalid dates as equal.
+    const shown = (value: unknown) => inspect(value, { depth: null, sorted: true })
+    expect(shown(arrived.splice(0))).toBe(shown([Reflect.get(meant, 'value')]))
     bodies.push(Buffer.from(await encodeMessage(contract, message)).toString())
   }
   const text = expect.stringMatching(/(found message\.|issue\(s\) at )(data|lines|at|secret)/)

@@ -22,14 +22,15 @@ function sender(schema: z.ZodType) {
 }
 
 describe('a sender', () => {
-  const link = z.object({ link: z.instanceof(URL) })
+  class Link {
+    href = 'https://example.org'
+  }
+  const link = z.object({ link: z.instanceof(Link) })
   it.each([link, link.refine(() => Promise.resolve(true))])(
     'refuses a message that its schema rejects after serialization',
     async (schema) => {
       const { send, store } = sender(schema)
-      await expect(send({ link: new URL('https://example.org') })).rejects.toThrow(
-        'at link after serialization',
-      )
+      await expect(send({ link: new Link() })).rejects.toThrow('at link after serialization')
       expect((await store.query({})).records).toEqual([])
     },
   )

@@ -1,5 +1,5 @@
 import { nonJsonKeyword } from '@litebus/core/internal'
-import { markCode, markType, type JsonSchema } from './marks.ts'
+import { describeNotes, markCode, markType, unmarkType, type JsonSchema } from './marks.ts'
 import { exportValibot } from './valibot.ts'
 import { zodOptions } from './zod.ts'
 
@@ -17,19 +17,28 @@ export interface ExportableSchema {
 const omittedByArkType =
   /"(?:predicate|morphs|flags)":|"unit":"undefined"|\{"domain":"object"\}|(?<!"(?:domain|unit|key)":)"object"/u
 
+interface Fallback {
+  readonly code: string
+  readonly base: JsonSchema
+  readonly domain?: string
+  /** The bounds of a date. */
+  readonly after?: unknown
+  readonly before?: unknown
+}
+
 /** Without a fallback, ArkType exports nothing of a schema that has code or another type anywhere. */
 const arkTypeOptions = {
-  fallback: ({ code, base, domain = code }: { code: string; base: JsonSchema; domain?: string }) =>
+  fallback: ({ code, base, domain = code, after, before }: Fallback) =>
     code === 'predicate' || code === 'morph'
       ? markCode({ ...base }, 'refinement', [code])
-      : markType({ ...base }, domain),
+      : markType({ ...base }, domain, (after ?? before) !== undefined),
 }
 
 /** The JSON Schema of what senders pass, in the draft that AsyncAPI extends. Undefined if the library cannot export it. */
 export function jsonSchemaOf(schema: ExportableSchema, hasSerializer: boolean): JsonSchema | undefined {
   const textOf = (): string =>
-    JSON.stringify(markedExportOf(schema) ?? null, (key, value: unknown) =>
-      hasSerializer && key === nonJsonKeyword ? undefined : value,
+    JSON.stringify(markedExportOf(schema) ?? null, (_, value: unknown) =>
+      hasSerializer && nonJsonKeyword in Object(value) ? unmarkType({ ...(value as JsonSchema) }) : value,
     )
   try {
     const text = textOf()
@@ -39,7 +48,9 @@ export function jsonSchemaOf(schema: ExportableSchema, hasSerializer: boolean): 
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
       dropComputedDefaults(exported, JSON.parse(textOf()))
     }
-    return exported === null ? undefined : { ...exported, $schema: undefined }
+    if (exported === null) return undefined
+    const root = { ...exported, $schema: undefined }
+    return text.includes(`"${nonJsonKeyword}":`) ? describeNotes(root) : root
   } catch {
     // The standard lets a library throw for a schema or draft that it does not support.
     return undefined

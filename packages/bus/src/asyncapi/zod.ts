@@ -1,5 +1,5 @@
 import { nonJsonKeyword, type UncheckedCode } from '@litebus/core/internal'
-import { constraints, markCode, markType, type JsonSchema } from './marks.ts'
+import { constraints, markCode, markType, unmarkType, type JsonSchema } from './marks.ts'
 
 /** A schema or check of zod 4, as `zod/v4/core` describes it for library authors. */
 interface ZodNode {
@@ -35,10 +35,13 @@ function mark({ zodSchema, jsonSchema }: { zodSchema: ZodNode; jsonSchema: JsonS
   const omitted = checks
     .filter(isOmittedCheck)
     .map(({ _zod: { def } }) => `${def.check ?? ''}${def.pattern?.flags ?? ''}`)
-  if (code !== undefined) markCode(jsonSchema, code, omitted)
-  if (code === 'conversion' && coerce !== true) markType(jsonSchema, type)
+  const isTyped = !jsonTypes.test(type) && coerce !== true && type !== 'catch'
+  if (isTyped) markType(jsonSchema, type, checks.length > 0)
+  if (code !== undefined && !(isTyped && omitted.length === 0))
+    markCode(jsonSchema, isTyped ? 'refinement' : code, omitted)
   // These accept more than the schema that they wrap.
-  if (type === 'catch' || first?._zod.def.type === 'transform') jsonSchema[nonJsonKeyword] = undefined
+  if (nonJsonKeyword in jsonSchema && (type === 'catch' || first?._zod.def.type === 'transform'))
+    unmarkType(jsonSchema)
   // The export omits the default of a schema with a transform.
   if (type === 'default' && typeof defaultValue !== 'bigint') jsonSchema['default'] ??= defaultValue
 }
@@ -55,7 +58,7 @@ function codeIn(node: ZodNode): UncheckedCode | undefined {
     [node, ...checks].some(isOmittedCheck) ||
     // Only the last format is exported, and the patterns of the others.
     formats.slice(0, -1).some(({ _zod }) => _zod.def.pattern === undefined) ||
-    // JSON turns an undefined item into null.
+    // An undefined item is `null` with a note.
     element?._zod.optin !== undefined ||
     Object.keys(node.meta?.() ?? {}).some((keyword) => constraints.test(keyword))
   return isIncomplete ? 'refinement' : undefined

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { nonJsonKeyword, omittedKeyword, uncheckedKeyword } from '@litebus/core/internal'
+import { nonJsonKeyword, notesKey, omittedKeyword, uncheckedKeyword } from '@litebus/core/internal'
 import { isObject, type DocumentNode } from './document-node.ts'
 
 /** The key of what a schema says besides validation. As a symbol, it is not in its JSON text. */
@@ -79,7 +79,10 @@ function valueOf(keyword: string, value: DocumentNode, child: (node: DocumentNod
   if (withSchema.test(keyword)) return child(value)
   if (withSchemas.test(keyword)) return value.items().map(child)
   if (keyword === 'properties' || keyword === 'patternProperties')
-    return Object.fromEntries(value.entries().map(([name, inner]) => [name, child(inner)]))
+    return Object.fromEntries(
+      // Readers take the notes off a body before they validate it.
+      value.entries().flatMap(([name, inner]) => (name === notesKey ? [] : [[name, child(inner)]])),
+    )
   if (keyword === 'required')
     return value
       .items()

@@ -1,4 +1,5 @@
-/* What a reader gets for the values that it accepts, or would accept before they pass through JSON. */
+/* What a reader gets for values whose JSON it accepts: their types, and their defaults. */
+import { uncheckedKeyword } from '@litebus/core/internal'
 import { plain } from '../terminal.ts'
 import type { Issue } from './issue.ts'
 import { areDisjoint } from './compare-schemas.ts'
@@ -42,7 +43,7 @@ function variantsOf(schema: Schema): readonly Schema[] {
   )
 }
 
-/** Finds the types that JSON cannot carry, and the defaults that differ. */
+/** Finds the types and the defaults that differ. */
 export function checkValues(writer: Schema, reader: Schema): Issue[] {
   return [...sharedPlaces({ field: '', writer, reader })].flatMap((place) =>
     [...checkType(place), ...checkDefault(place)].map((one) => ({
@@ -53,33 +54,45 @@ export function checkValues(writer: Schema, reader: Schema): Issue[] {
   )
 }
 
+/** The types that a body carries with a note, as the keyword quotes them. */
+const notedTypes = /^"(?:date|bigint|set|map|nan)"$/u
+
+/** A date and its text have the same JSON, so only their notes tell them apart. */
 function checkType({ writer, reader }: SharedPlace): Issue[] {
-  const typesOf = (schema: Schema) =>
-    variantsOf(schema)
-      .filter(({ type }) => type !== 'null')
-      .map((one) => one[notes]?.nonJson)
-  const remedy =
-    'Declare the JSON form, such as text or a list, and transform that; or give the contract a serializer.'
-  const [expected, ...others] = typesOf(reader)
-  if (expected !== undefined && !others.includes(undefined))
+  const [written, read] = [writer, reader].map((schema) =>
+    variantsOf(schema).filter(({ type }) => type !== 'null'),
+  ) as [Schema[], Schema[]]
+  const typeOf = (schema: Schema): string | undefined => schema[notes]?.nonJson
+  const conflict = (problem: string, remedy: string): Issue[] => [{ severity: 'conflict', problem, remedy }]
+  const lost = [...read, ...written].map(typeOf).find((type) => type !== undefined && !notedTypes.test(type))
+  if (lost !== undefined) {
+    const isRequired = read.every((one) => typeOf(one) === lost)
     return [
       {
-        severity: 'conflict',
-        problem: `The reader requires the type ${expected}, which JSON cannot carry.`,
-        remedy,
+        severity: isRequired ? 'conflict' : 'warning',
+        problem: `${isRequired ? 'The reader requires' : 'A schema allows'} the type ${lost}, which a body cannot carry.`,
+        remedy: 'Declare another type, or give the contract a serializer.',
       },
     ]
-  // A date arrives as text.
-  const lost = typesOf(writer).find((type) => type !== undefined && type !== '"date"')
-  return lost === undefined
-    ? []
-    : [
-        {
-          severity: 'warning',
-          problem: `The writer allows the type ${lost}, which JSON cannot carry.`,
-          remedy,
-        },
-      ]
+  }
+  // Such a reader takes any value, or runs code that may.
+  const isOpen = (one: Schema): boolean =>
+    typeOf(one) === undefined &&
+    (one[uncheckedKeyword] === 'conversion' || (one['type'] ?? one.enum) === undefined)
+  if (read.length === 0 || read.some(isOpen)) return []
+  const accepted = new Set(read.map(typeOf))
+  const refused = written.find((one) => !accepted.has(typeOf(one)))
+  if (refused === undefined) return []
+  const remedy = 'Declare the same type on both sides, or let the reader take both, as z.coerce.date() does.'
+  return typeOf(refused) === undefined
+    ? conflict(
+        `The reader requires the type ${[...accepted].join(' or ')}, and the writer sends plain JSON.`,
+        remedy,
+      )
+    : conflict(
+        `The writer sends the type ${String(typeOf(refused))}, which the reader does not declare.`,
+        remedy,
+      )
 }
 
 /** A message has the writer's input, so only the reader's default is applied. */

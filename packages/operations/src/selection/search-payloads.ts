@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer'
 import { InvalidOperationError } from '@litebus/core'
 import type { Axis, ScannedPayload, WorkFilter, WorkItem } from '@litebus/core/adapter'
-import { sqlRequests, payloadOf } from '@litebus/core/internal'
+import { sqlRequests, payloadOf, splitNotes } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { decodeCursor, encodeCursor } from '../pages.ts'
 import type { Page, PageRequest, PayloadCoverage } from '../types.ts'
@@ -96,11 +96,8 @@ async function hasField(
       typeof parsed === 'string' ? parsed : (literal?.source ?? parsed),
   )
   const path = field === '' ? [] : field.split('.')
-  return hasValue(
-    value,
-    message.contractName.startsWith(sqlRequests.prefix) ? ['payload', ...path] : path,
-    equals,
-  )
+  const isRequest = message.contractName.startsWith(sqlRequests.prefix)
+  return hasValue(splitNotes(isRequest ? Reflect.get(Object(value), 'payload') : value).json, path, equals)
 }
 
 function hasValue(value: unknown, path: readonly string[], wanted: string): boolean {

@@ -1,5 +1,6 @@
 /* Shows the shape of a payload. Its values are placeholders, which need not pass the refinements of the schema. */
 import type { MessageContract } from '@litebus/core'
+import { encodeValue, withNotes } from '@litebus/core/internal'
 
 type Schema = Readonly<Record<string, unknown>>
 
@@ -19,16 +20,47 @@ const textsByFormat: ReadonlyMap<unknown, string> = new Map([
   ['uuid', '00000000-0000-4000-8000-000000000000'],
 ])
 
-/** An example as indented JSON. Undefined without a schema, or if its library cannot export a JSON Schema. */
+/** The keyword under which an export keeps the library's name for a type that JSON Schema lacks. */
+const typeKeyword = 'x-type'
+const valuesByType: ReadonlyMap<unknown, unknown> = new Map<unknown, unknown>([
+  ['date', new Date('2030-01-31T09:00:00Z')],
+  ['bigint', 1n],
+  ['set', new Set()],
+  ['map', new Map()],
+])
+
+interface Exported {
+  readonly jsonSchema: Record<string, unknown>
+  readonly zodSchema: { readonly _zod: { readonly def: { readonly type: string } } }
+  readonly valibotSchema: { readonly type: string }
+}
+
+/** The options of zod, valibot and ArkType. Each would otherwise refuse the whole schema for one such type. */
+const libraryOptions = {
+  unrepresentable: 'any',
+  override({ jsonSchema, zodSchema }: Exported): void {
+    const { type } = zodSchema._zod.def
+    if (valuesByType.has(type)) jsonSchema[typeKeyword] = type
+  },
+  errorMode: 'ignore',
+  overrideSchema({ jsonSchema, valibotSchema: { type } }: Exported): void {
+    if (valuesByType.has(type)) jsonSchema[typeKeyword] = type
+  },
+  fallback: ({ code, base, domain = code }: { code: string; base: Schema; domain?: string }) => ({
+    ...base,
+    [typeKeyword]: domain,
+  }),
+}
+
+/** An example as indented JSON, with its type notes. Undefined without a schema, or if its library cannot export a JSON Schema. */
 export function exampleOf({ schema }: Pick<MessageContract<unknown>, 'schema'>): string | undefined {
   try {
     const root = (schema?.['~standard'] as Exportable | undefined)?.jsonSchema?.input({
       target: 'draft-07',
-      // Zod would otherwise refuse the whole schema for one field that JSON Schema cannot describe.
-      libraryOptions: { unrepresentable: 'any' },
+      libraryOptions,
     })
     const value = root && valueOf(root, { root, left: maxValues }, [])
-    return value == null ? undefined : JSON.stringify(value, undefined, 2)
+    return value == null ? undefined : JSON.stringify(JSON.parse(withNotes(encodeValue(value))), undefined, 2)
   } catch {
     // The standard lets a library throw for a schema or draft that it does not support.
     return undefined
@@ -54,9 +86,13 @@ function valueOf(
       .reduce((parent, name) => schemaOf(parent[name]), walk.root)
     return open.includes(reference) ? undefined : valueOf(target, walk, [...open, reference])
   }
-  const given = [schema['const'], ...listOf(examples), schema['default'], ...listOf(values)].find(
-    (one) => one !== undefined,
-  )
+  const given = [
+    valuesByType.get(schema[typeKeyword]),
+    schema['const'],
+    ...listOf(examples),
+    schema['default'],
+    ...listOf(values),
+  ].find((one) => one !== undefined)
   if (given !== undefined) return given
   const alternatives = listOf(anyOf ?? oneOf)
   if (alternatives.length > 0) return inner(alternatives.find((one) => schemaOf(one)['type'] !== 'null'))

@@ -1,6 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
-import { isUuid, keyIdOf } from '@litebus/core/internal'
+import { isUuid, keyIdOf, withNotes, type Note } from '@litebus/core/internal'
 import type { ChildEnds } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import type { Context } from '../options.ts'
@@ -28,8 +28,11 @@ export function createStepQueries(context: Context): StepQueries {
       const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
       const steps = isUuid(id) ? await context.storage.inbox.steps.read(id) : []
       const textOf = (step: StepRecord, value: string): Promise<string> =>
-        cipher.decryptText('step', value, 'brief').then(
-          (text) => unwrap(step, text),
+        Promise.all(
+          [value, step.valueTypes ?? '{}'].map((one) => cipher.decryptText('step', one, 'brief')),
+        ).then(
+          ([text = '', notes = '{}']) =>
+            notes === '{}' ? unwrap(step, text) : withNotes({ text, notes: JSON.parse(notes) as Note }),
           () => `[encrypted with key ${String(keyIdOf(value))}]`,
         )
       return Promise.all(

@@ -35,7 +35,7 @@ export async function strip(
       const { id, contractName, contractVersion, tenantId, idempotencyKey, trace, group } = metadata
       const kept = {
         ...{ id, contractName, contractVersion, tenantId, idempotencyKey },
-        ...(!isErased && { trace }),
+        ...(!isErased && { trace, sortedDigest: metadata.sortedDigest }),
         ...(keepsGroup && { group }),
       }
       const senderId = [metadata.senderId ?? metadata.causationId ?? ''].find(isUuid)

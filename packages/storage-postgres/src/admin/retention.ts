@@ -5,7 +5,7 @@ import { fromMicros, micros, rowByRow } from '../schema/current/function-parts.t
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { lastEndOf, senderOf } from '../schema/current/senders.ts'
-import { storedDigest } from '../schema/encrypted-sql.ts'
+import { sortedDigest, storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
@@ -164,7 +164,7 @@ function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): 
   ), m as (
     update ${axis.message} m set body = null, original_body = null, body_digest = ${storedDigest}, ordering_key = null,
       correlation_id = null, causation_id = ${senderOf('m')}, source_id = null, group_name = ${keptGroup},
-      metadata = '{"group":"' || ${keptGroup} || '"}'
+      metadata = '{' || nullif(concat_ws(',', '"group":"' || ${keptGroup} || '"', '"sortedDigest":"' || ${sortedDigest} || '"'), '') || '}'
     where m.seq in (select d.seq from d) returning m.id
   ), f as (${forgetErrorTexts(axis, 'array(select m.id from m)')})`
 }

@@ -12,6 +12,9 @@ import { membersOf } from './current/json-members.ts'
 /** The metadata is not parsed, since PostgreSQL refuses some JSON escapes. A header could have the same name. */
 const inputDigest = `decode(substring(split_part(m.metadata, '"headers":', 1) from '"inputDigest":"([0-9a-f]+)"'), 'hex')`
 
+/** SQL for the `sortedDigest` of a message `m`, or null. */
+export const sortedDigest = `substring(split_part(m.metadata, '"headers":', 1) from '"sortedDigest":"([^"]+)"')`
+
 /** SQL for the `inputDigest` of a message `m`, or else the `bodyDigest` of the body that was first stored. */
 export const storedDigest: string = `coalesce(m.body_digest, ${inputDigest},
   case when substring(m.body for ${String(envelopePrefix.length)}) = ${literal(envelopePrefix)}::bytea

@@ -40,6 +40,28 @@ export const peekCases: readonly BusCase[] = [
   },
   {
     concern: 'steps',
+    title: 'a step keeps the type notes of its value',
+    async run(fixture) {
+      const { inbox, steps, lifetime } = partsOf(fixture)
+      const lease = await aLease(inbox)
+      await lifetime.open(lease, { terms: {} })
+      await steps.save(lease, started)
+      await steps.save(lease, { ...started, endedAt: 2, value: '"1"', valueTypes: '"bigint"' })
+      const opened = await lifetime.open(lease)
+      const peeked = new Map(await lifetime.peek([lease.id])).get(lease.id)
+      for (const read of [
+        await steps.read(lease.id),
+        typeof opened === 'object' ? opened.steps : [],
+        peeked?.steps,
+      ])
+        deepStrictEqual(
+          read?.map(({ valueTypes }) => valueTypes),
+          ['"bigint"'],
+        )
+    },
+  },
+  {
+    concern: 'steps',
     title: 'peek returns each asked row that exists, also without a workflow, and changes none',
     async run(fixture) {
       const { inbox, steps, lifetime } = partsOf(fixture)

@@ -118,6 +118,18 @@ export const appendCases: readonly StoreCase[] = [
   },
   {
     concern,
+    title: 'compares a repeat by its sortedDigest, if its fields have another order',
+    async run({ outbox }) {
+      const sent = { ...aMessage(), body: Buffer.from('{"a":1,"b":2}'), sortedDigest: 'a'.repeat(64) }
+      const repeat = { ...sent, body: Buffer.from('{"b":2,"a":1}') }
+      await outbox.append([sent])
+      const [again] = await outbox.append([repeat])
+      deepStrictEqual([again?.status, again?.receipt.id], ['existing', sent.id])
+      await rejects(outbox.append([{ ...repeat, sortedDigest: 'b'.repeat(64) }]), 'IDEMPOTENCY_CONFLICT')
+    },
+  },
+  {
+    concern,
     title: 'is not changed by what the caller does to the bytes afterwards',
     async run({ inbox }) {
       const body = Buffer.from('before')

@@ -46,5 +46,5 @@ export type UncheckedCode = 'refinement' | 'conversion'
 /** Beside {@link uncheckedKeyword}: the kinds of its omitted checks, so that adding one counts as a change. */
 export const omittedKeyword = 'x-litebus-omitted'
 
-/** Beside {@link uncheckedKeyword}: a type that no JSON value has, such as `date`. Only for contracts without a serializer. */
+/** A type that no JSON value has, such as `date`. The other keywords describe its form in a body. Only for contracts without a serializer. */
 export const nonJsonKeyword = 'x-litebus-non-json'
