@@ -286,7 +286,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     ])
   })
 
-  it('timers and signals have the declared fields and their defaults, and refuse what JSON changes', async () => {
+  it('timers and signals have the declared fields and their defaults, and refuse what cannot be stored', async () => {
     await using service = await open()
     const seen: unknown[] = []
     const job = defineJob<null, null>({ name: 'job', version: 1 })
@@ -304,7 +304,9 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     const validate = (value: unknown) => (isSet ? { value } : schema['~standard'].validate(value))
     const timer = defineContract<unknown>({
       ...unchecked,
-      schema: { '~standard': { version: 1, vendor: 'test', validate } },
+      schema: Object.create(schema, {
+        '~standard': { value: { ...schema['~standard'], validate } },
+      }) as typeof schema,
     })
     const bus = await service.test({ handlers: [reading(timer, seen), workflow] })
     await bus.schedule(timer, row, { key: 'k', afterMs: 0 })

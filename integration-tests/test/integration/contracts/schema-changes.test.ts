@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, silentLogger } from '@litebus/core'
@@ -89,13 +90,6 @@ const changes: readonly Change<Both>[] = [
     'x',
   ],
   ['text becomes a URL', text, [z.url(), 'string.url'], 'unchecked', 'x'],
-  [
-    'undefined is refused',
-    object({ a: either(text, [z.undefined(), 'undefined']) }),
-    a,
-    'unchecked',
-    { a: undefined },
-  ],
   ['another pattern', id, [z.email(), 'string.email'], 'unchecked', uuid],
 ]
 
@@ -149,7 +143,7 @@ const ofZod: readonly Change<z.ZodType>[] = [
   ],
   ['a date becomes text', z.date(), z.string(), 'conflict', new Date(0)],
   ['text becomes a date', z.iso.datetime(), z.date(), 'conflict', '2027-01-02T00:00:00Z'],
-  ['a coerced date becomes a date', z.coerce.date(), z.date(), 'conflict', new Date(0)],
+  ['a coerced date becomes a date', z.coerce.date(), z.date(), 'conflict', '2027-01-02T00:00:00Z'],
   ['a bigint becomes a date', z.array(z.bigint()), z.array(z.date()), 'conflict', [1n]],
   ['an open writer', z.looseObject({}), z.object({ a: z.string().optional() }), 'unchecked', { a: 1 }],
   [
@@ -250,7 +244,7 @@ it('does not trust the export of an unknown library to be complete', async () =>
 it('passes no pair of these schemas for which one of the messages is a counterexample', async () => {
   const cases = [...convert(([schema]) => schema), ...ofZod]
   const schemas = [...new Set(cases.flatMap(([, writer, reader]) => [writer, reader]))] as z.ZodType[]
-  const messages = JSON.parse(JSON.stringify(cases.map((one) => one[4]))) as unknown[]
+  const messages = cases.map((one) => one[4])
   const parsed = schemas.map((schema) => {
     const results = messages.map((one) => schema.safeParse(one))
     return {
@@ -258,7 +252,7 @@ it('passes no pair of these schemas for which one of the messages is a counterex
       shapes: (['input', 'output'] as const).map((io) =>
         z.toJSONSchema(schema, { io, unrepresentable: 'any' }),
       ),
-      sends: results.map(({ data }, at) => JSON.stringify(data) === JSON.stringify(messages[at])),
+      sends: results.map(({ data }, at) => isDeepStrictEqual(data, messages[at])),
       refuses: results.map(({ success }) => !success),
     }
   })

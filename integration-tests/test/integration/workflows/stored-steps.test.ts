@@ -32,7 +32,7 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
         if (ids.push(stepId) < 3) throw error
       })
       await Promise.all([mail, step('slow', slow)])
-      return at.slice(0, 4)
+      return at.toISOString().slice(0, 4)
     })
     const job = await service.start()
     await service.bus.advance(hour)

@@ -3,7 +3,7 @@ import { uncheckedKeyword } from '@litebus/core/internal'
 import { plain } from '../terminal.ts'
 import type { Issue } from './issue.ts'
 import { areDisjoint } from './compare-schemas.ts'
-import { notes, type Schema } from './read-schema.ts'
+import { notes, nothing, type Schema } from './read-schema.ts'
 
 /** A place that both schemas declare. */
 interface SharedPlace {
@@ -14,8 +14,11 @@ interface SharedPlace {
   readonly isOptional?: boolean
 }
 
-/** Pairs the fields and items of two schemas, through the variants that can have a value in common. */
-function* sharedPlaces(place: SharedPlace): Generator<SharedPlace> {
+/**
+ * Pairs the fields and items of two schemas, through the variants that can have a value in common. `withRest` also pairs
+ * what only one side names with what the other declares for all further members.
+ */
+function* sharedPlaces(place: SharedPlace, withRest = false): Generator<SharedPlace> {
   yield place
   const { field } = place
   for (const writer of variantsOf(place.writer))
@@ -23,13 +26,23 @@ function* sharedPlaces(place: SharedPlace): Generator<SharedPlace> {
       const prefix = field === '' ? '' : `${field}.`
       const written = new Map(Object.entries(writer.properties ?? {}))
       const inner = (name: string, a?: Schema, b?: Schema, more = {}): Iterable<SharedPlace> =>
-        a && b ? sharedPlaces({ field: name, writer: a, reader: b, ...more }) : []
+        a && b ? sharedPlaces({ field: name, writer: a, reader: b, ...more }, withRest) : []
       for (const [name, read] of Object.entries(reader.properties ?? {}))
         yield* inner(prefix + name, written.get(name), read, {
           isOptional: reader.required?.includes(name) !== true,
         })
       for (const [index, read] of reader.prefixItems?.entries() ?? [])
         yield* inner(`${field}[${String(index)}]`, writer.prefixItems?.[index] ?? writer.items, read)
+      if (withRest) {
+        const read = new Map(Object.entries(reader.properties ?? {}))
+        for (const [name, one] of written)
+          if (!read.has(name)) yield* inner(prefix + name, one, reader.additionalProperties)
+        for (const [name, one] of read)
+          if (!written.has(name)) yield* inner(prefix + name, writer.additionalProperties, one)
+        for (const [index, one] of writer.prefixItems?.entries() ?? [])
+          if (reader.prefixItems?.[index] === undefined)
+            yield* inner(`${field}[${String(index)}]`, one, reader.items)
+      }
       yield* inner(`${field}[]`, writer.items, reader.items)
       yield* inner(`${prefix}*`, writer.additionalProperties, reader.additionalProperties)
     }
@@ -45,13 +58,11 @@ function variantsOf(schema: Schema): readonly Schema[] {
 
 /** Finds the types and the defaults that differ. */
 export function checkValues(writer: Schema, reader: Schema): Issue[] {
-  return [...sharedPlaces({ field: '', writer, reader })].flatMap((place) =>
-    [...checkType(place), ...checkDefault(place)].map((one) => ({
-      ...one,
-      field: place.field || undefined,
-      evidence: null,
-    })),
-  )
+  const issuesOf = (check: typeof checkType, withRest: boolean): Issue[] =>
+    [...sharedPlaces({ field: '', writer, reader }, withRest)].flatMap((place) =>
+      check(place).map((one) => ({ ...one, field: place.field || undefined, evidence: null })),
+    )
+  return [...issuesOf(checkType, true), ...issuesOf(checkDefault, false)]
 }
 
 /** The types that a body carries with a note, as the keyword quotes them. */
@@ -81,7 +92,7 @@ function checkType({ writer, reader }: SharedPlace): Issue[] {
     (one[uncheckedKeyword] === 'conversion' || (one['type'] ?? one.enum) === undefined)
   if (read.length === 0 || read.some(isOpen)) return []
   const accepted = new Set(read.map(typeOf))
-  const refused = written.find((one) => !accepted.has(typeOf(one)))
+  const refused = written.find((one) => one !== nothing && !accepted.has(typeOf(one)))
   if (refused === undefined) return []
   const remedy = 'Declare the same type on both sides, or let the reader take both, as z.coerce.date() does.'
   return typeOf(refused) === undefined

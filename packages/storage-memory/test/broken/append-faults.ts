@@ -52,6 +52,17 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ['append: compares a repeat by its inputDigest, if its body contains generated values'],
   },
   {
+    name: 'ignores the sortedDigest',
+    damage: (store) => ({
+      append: (messages, options) =>
+        store.append(
+          messages.map((message) => without(message, 'sortedDigest')),
+          options,
+        ),
+    }),
+    foundBy: ['append: compares a repeat by its sortedDigest, if its fields have another order'],
+  },
+  {
     name: 'loses the end of a large batch',
     damage: (store) => ({
       async append(messages, options) {
