@@ -228,7 +228,7 @@ export type LoanAction = (typeof loanActions)[number]
 
 export const errands = ['quick', 'lenient', 'strict', 'endless', 'stuck', 'patient'] as const
 /**
- * Messages whose handlers have options of their own. Three time out: `patient` has a long fixed backoff, `lenient` two attempts, and
+ * Messages whose handlers have options of their own. Three time out: `patient` has a long fixed backoff, `lenient` three attempts, and
  * `strict` only one. In a serverless function, `endless` runs until it is aborted, and `stuck` ignores that in its transaction.
  */
 export type Errand = (typeof errands)[number]

@@ -60,7 +60,7 @@ export async function openPaidOrders(kind: DatabaseKind) {
   const terms = {
     onCancel: 'throw',
     onWait: 'holdKey',
-    timeoutBudget: false,
+    maxAttempts: 10,
     backoff: { initialDelayMs: hour },
   } as const
   const workflow = defineWorkflow({

@@ -11,7 +11,6 @@ import {
   type RetryProfile,
   type Telemetry,
   type Transport,
-  type TimeoutBudgetOptions,
 } from '@litebus/core'
 import {
   isolateTelemetry,
@@ -27,9 +26,9 @@ import {
   isolateLogger,
   portRules,
   retryProfileFaults,
-  timeoutBudgetRule,
+  defaultAttempts,
+  noTimeoutBudget,
   resolveRetryProfile,
-  resolveTimeoutBudget,
   encryptionRule,
 } from '@litebus/core/internal'
 import type { DeadLetterHeaders } from '@litebus/delivery'
@@ -60,7 +59,7 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly dedup?: ConsumerDedupOptions<TTransaction>
   /**
    * How failures are handled. A profile that conflicts with itself or with the transport is rejected.
-   * @defaultValue no retry
+   * @defaultValue no retry, except for ten attempts in the process during an outage
    */
   readonly retry?: RetryProfile
   /** Which headers dead-letter copies keep. @defaultValue all except those that may contain credentials */
@@ -92,16 +91,9 @@ export interface ConsumerOptions<TTransaction = unknown> {
    */
   readonly holdLimitMs?: number
   /**
-   * How many messages may be dead-lettered for `TIMEOUT` or `DEPENDENCY` failures. Beyond that, the consumer pauses
-   * intake instead. `false`: no limit.
-   * @defaultValue 10 initially, one more with each success and every 5 minutes, up to 10; `false` if you set
-   * `retry.maxAttempts` to 1
-   */
-  readonly timeoutBudget?: TimeoutBudgetOptions | false
-  /**
    * Number of deliveries after which a message is dead-lettered with code `DELIVERY_LIMIT_EXCEEDED`. Applies on brokers
    * that count deliveries, and on every broker to messages for which `contractOf` throws.
-   * @defaultValue 20, at least `retry.maxAttempts`
+   * @defaultValue 20, or as many as the retries need
    */
   readonly maxDeliveries?: number
   /**
@@ -166,7 +158,7 @@ const shape: OptionShape<ConsumerOptions> = {
   encryption: encryptionRule,
   trustApplicationHeaders: optional.any(false),
   trustTenant: 'boolean?',
-  timeoutBudget: timeoutBudgetRule,
+  ...noTimeoutBudget,
   restartDelayMs: optional.duration(5000),
   onError: 'function?',
   classifier: 'function?',
@@ -178,14 +170,10 @@ const shape: OptionShape<ConsumerOptions> = {
 
 /** Options with every default filled in. */
 export type ResolvedConsumerOptions = Required<
-  Omit<
-    ConsumerOptions,
-    'classifier' | 'contractOf' | 'encryption' | 'trustTenant' | 'onError' | 'timeoutBudget' | 'dedup'
-  >
+  Omit<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption' | 'trustTenant' | 'onError' | 'dedup'>
 > &
   Pick<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption' | 'trustTenant'> & {
     readonly onError: (error: unknown, context: ErrorContext) => void
-    readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
     readonly dedup: ResolvedDedup | undefined
   }
 
@@ -205,11 +193,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
   const resolved: ResolvedConsumerOptions = {
     ...options,
     onError: isolateErrorListener(given.onError, logger),
-    timeoutBudget: resolveTimeoutBudget(
-      given.timeoutBudget ?? (options.retry.maxAttempts === 1 ? false : undefined),
-    ),
-    // A retry that returns its message to the broker uses a delivery.
-    maxDeliveries: given.maxDeliveries ?? Math.max(options.maxDeliveries, options.retry.maxAttempts ?? 0),
+    maxDeliveries: given.maxDeliveries ?? Math.max(options.maxDeliveries, deliveriesOfRetries(options.retry)),
     dedup: resolveDedup(checks, given.dedup, options),
   }
   checks.that(
@@ -250,6 +234,11 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     telemetry: isolateTelemetry(resolved.telemetry),
     ...(classifier === undefined ? {} : { classifier }),
   })
+}
+
+/** A retry that returns its message to the broker uses a delivery. */
+function deliveriesOfRetries({ mode, ordering, maxAttempts }: RetryProfile): number {
+  return maxAttempts ?? (mode === 'pausePartition' || ordering === 'preserve' ? defaultAttempts.inOutage : 0)
 }
 
 /** The destinations of copies, by the name of their option. */

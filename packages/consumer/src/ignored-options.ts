@@ -5,24 +5,17 @@ const replacements = {
   maxAttempts: 'retry.maxAttempts',
   backoff: 'retry.backoff',
   timeoutMs: 'executionBudgetMs',
-  timeoutBudget: 'timeoutBudget',
 } as const
 
 /** Returns a fault for each option of a handler that a consumer would ignore. Other checks report malformed handlers. */
 export function ignoredOptionFaults({
   handlers,
-  timeoutBudget,
 }: {
   readonly handlers: readonly (Partial<AnyMessageHandler> | null | undefined)[]
-  readonly timeoutBudget: object | undefined
 }): readonly string[] {
   return handlers.flatMap((handler) =>
     (Object.keys(replacements) as (keyof typeof replacements)[])
-      .filter((option) =>
-        option === 'timeoutBudget'
-          ? handler?.timeoutBudget === false && timeoutBudget !== undefined
-          : handler?.[option] !== undefined,
-      )
+      .filter((option) => handler?.[option] !== undefined)
       .map(
         (option) =>
           `expected no ${option} on the handler of ${String(handler?.contract?.name)}, since a consumer has one for all its handlers, found one: remove it, and set ${replacements[option]} on the consumer`,

@@ -1,6 +1,6 @@
-import type { FailureCategory } from '@litebus/core'
+import type { FailureCategory, RetryProfile } from '@litebus/core'
 import type { TransportCapabilities } from '@litebus/core/adapter'
-import { nonRetryableCategories, type ResolvedRetryProfile } from '@litebus/core/internal'
+import { defaultAttempts, nonRetryableCategories, type ResolvedRetryProfile } from '@litebus/core/internal'
 
 /** The action to take after a delivery fails. */
 type RetryAction = 'deadLetter' | 'reject' | 'pauseAndRetry' | 'publishToRetryDestination' | 'retryInline'
@@ -23,6 +23,17 @@ export interface RetryInput {
   readonly profile: ResolvedRetryProfile
   /** What the transport can do at the destination. */
   readonly capabilities: Pick<TransportCapabilities, 'orderedStream' | 'delayedDelivery'>
+}
+
+/**
+ * The profile for a failure that is an outage. Without a mode, the attempts hold up the whole source, and the application has not chosen
+ * that. So there are no slow ones, but enough that an outage does not move the source to its dead letters within seconds.
+ */
+export function profileInOutage(written: RetryProfile, resolved: ResolvedRetryProfile): ResolvedRetryProfile {
+  if (written.maxAttempts != null || written.mode === 'none') return resolved
+  return resolved.mode === 'none'
+    ? { ...resolved, mode: 'inline', maxAttempts: defaultAttempts.usual }
+    : { ...resolved, maxAttempts: defaultAttempts.inOutage }
 }
 
 /** Whether a category is retried at all under a profile. */

@@ -13,6 +13,7 @@ import {
   classifyFailure,
   executionBudgetExceeded,
   failureOfResult,
+  finalFailureOf,
   type DecodedMessage,
   type WireMetadata,
   isPostponed,
@@ -145,7 +146,9 @@ async function handle(
   try {
     return await callHandler(run, { decoded, handlers, signal: terms.signal, clock: terms.clock })
   } catch (error) {
-    return { kind: 'failed', failure: classifyHandlerFailure(error, terms.classifier), error }
+    const { finalErrors } = handlers.find(decoded.contract.name, decoded.contract.version)
+    const failure = finalFailureOf(finalErrors, error) ?? classifyHandlerFailure(error, terms.classifier)
+    return { kind: 'failed', failure, error }
   }
 }
 

@@ -150,7 +150,11 @@ describe('a handoff that fails', () => {
         })
         return reject({ code: 'NEVER' })
       },
-      { holdLimitMs: 60_000, executionBudgetMs: 30_000 },
+      {
+        holdLimitMs: 60_000,
+        executionBudgetMs: 30_000,
+        retry: { mode: 'none', deadLetterDestination: 'orders.dead' },
+      },
     )
     order('a')
     await subject.start()

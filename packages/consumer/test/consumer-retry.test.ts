@@ -224,7 +224,10 @@ describe('pause and retry on an ordered source', () => {
 describe('the execution budget', () => {
   it('aborts an overdue handler and records a timeout', async () => {
     const { clock, consumer, order, seen, waiting } = bench()
-    const subject = consumer(() => new Promise<never>(() => undefined), { executionBudgetMs: 1000 })
+    const subject = consumer(() => new Promise<never>(() => undefined), {
+      executionBudgetMs: 1000,
+      retry: { mode: 'none', deadLetterDestination: 'orders.dead' },
+    })
     order('a')
     await subject.start()
     await clock.advance(1000)
@@ -247,7 +250,7 @@ describe('the execution budget', () => {
             refuse(new Error('late'))
           })
         }),
-      { executionBudgetMs: 1000 },
+      { executionBudgetMs: 1000, retry: { mode: 'none', deadLetterDestination: 'orders.dead' } },
     )
     order('a')
     await subject.start()

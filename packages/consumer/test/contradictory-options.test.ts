@@ -19,12 +19,7 @@ describe('options that contradict each other', () => {
       },
       ['retryDestination', 'deadLetterDestination'],
     ],
-    ['a budget that is neither options nor false', { timeoutBudget: true as never }, ['timeoutBudget']],
-    [
-      'a budget for an unknown category',
-      { timeoutBudget: { categories: ['TIMEOUTS' as never] } },
-      ['timeoutBudget.categories', 'TIMEOUTS'],
-    ],
+    ['a timeout budget', { timeoutBudget: false } as never, ['expected no timeoutBudget', 'maxAttempts']],
     [
       'an unknown value of onPermanent',
       { retry: { onPermanent: 'discard' as never, deadLetterDestination } },

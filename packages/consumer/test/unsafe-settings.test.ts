@@ -7,15 +7,9 @@ describe('createConsumer', () => {
     [{ maxAttempts: 1 }, 'retry.maxAttempts'],
     [{ backoff: { initialDelayMs: 5 } }, 'retry.backoff'],
     [{ timeoutMs: 5 }, 'executionBudgetMs'],
-    [{ timeoutBudget: false }, 'timeoutBudget'],
   ] as const)('refuses %j on a handler, and names %s', (options, replacement) => {
     const handlers = [defineHandler({ contract: orderPlaced, ...options, handle: done })]
     expect(() => bench().consumer(done, { handlers })).toThrow(`set ${replacement} on the consumer`)
-  })
-
-  it('takes timeoutBudget: false on a handler if the consumer has that too', () => {
-    const handlers = [defineHandler({ contract: orderPlaced, timeoutBudget: false, handle: done })]
-    expect(bench().consumer(done, { handlers, timeoutBudget: false }).state).toBe('idle')
   })
 
   it('refuses delayed retries on an ordered source, unless they may be overtaken', () => {

@@ -141,14 +141,7 @@ const delayedReturn: ReturnOptions = { delayMs: 1000 }
 
 const defaultBudgetMs = 30_000
 
-const pauseReasons: readonly PauseReason[] = [
-  'store',
-  'backlog',
-  'handoff',
-  'dependency',
-  'discards',
-  'operator',
-]
+const pauseReasons: readonly PauseReason[] = ['store', 'backlog', 'handoff', 'discards', 'operator']
 
 /** Builds a pipeline that is not subscribed yet. */
 export function createDeliveryPipeline(given: DeliveryPipelineOptions): DeliveryPipeline {

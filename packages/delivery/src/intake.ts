@@ -24,7 +24,7 @@ import { reportMissingBroker, loggableText } from '@litebus/core/internal'
 import { recordedConsumer } from './recorded-consumer.ts'
 
 /** Why intake is paused. */
-export type PauseReason = 'store' | 'backlog' | 'handoff' | 'dependency' | 'discards' | 'operator'
+export type PauseReason = 'store' | 'backlog' | 'handoff' | 'discards' | 'operator'
 
 /** State of an intake. */
 export type IntakeState = 'idle' | 'consuming' | 'paused' | 'suspended' | 'recovering' | 'stopped'

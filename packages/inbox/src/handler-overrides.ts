@@ -2,7 +2,7 @@ import type { AnyMessageHandler, StoredMessage } from '@litebus/core'
 import type { Dispatcher } from '@litebus/processing'
 import type { HandlerRegistry, RegisteredHandler } from '@litebus/processing/internal'
 
-/** The handlers' own attempts, backoff and timeout. An older version of a message gets those of the handler that it is upcast to. */
+/** The handlers' own attempts, backoff, final errors and timeout. An older version of a message gets those of the handler that it is upcast to. */
 export function handlerOverrides<TTransaction>(
   handlers: readonly AnyMessageHandler<TTransaction>[],
   registry: HandlerRegistry<TTransaction>,
@@ -11,8 +11,8 @@ export function handlerOverrides<TTransaction>(
     all: handlers
       .map(({ contract }) => registry.find(contract.name, contract.version))
       .filter(
-        ({ maxAttempts, backoff, timeoutBudget, timeoutMs, acceptsSteps }) =>
-          acceptsSteps === true || (maxAttempts ?? timeoutBudget ?? backoff ?? timeoutMs) !== undefined,
+        ({ maxAttempts, backoff, finalErrors, timeoutMs, acceptsSteps }) =>
+          acceptsSteps === true || (maxAttempts ?? finalErrors ?? backoff ?? timeoutMs) !== undefined,
       ),
     of: (message) => handlerOf(registry, message),
   }

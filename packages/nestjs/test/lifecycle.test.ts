@@ -151,7 +151,7 @@ it('is degraded without its broker, and down without its database', async () => 
 it('with autoStart: false, runs handlers only in runOnce', async () => {
   const seen: string[] = []
   class Invoicer {
-    @OnMessage(placed, { timeoutBudget: false })
+    @OnMessage(placed)
     invoice({ id }: Order) {
       seen.push(id)
     }

@@ -26,7 +26,7 @@ class Billing {
   finish: () => HandlerResult = () => undefined
 
   @Transactional()
-  @OnMessage(placed, { transactional: true, maxAttempts: 1, timeoutBudget: false })
+  @OnMessage(placed, { transactional: true, maxAttempts: 1 })
   async issue(order: Order) {
     await this.bus.send(invoiced, order)
     return this.finish()

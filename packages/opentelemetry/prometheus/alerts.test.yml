@@ -211,6 +211,23 @@ tests:
             exp_annotations:
               summary: 'Messages of inbox are put off again and again by billing'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
+  - name: a single message waits out an outage
+    interval: 1m
+    input_series:
+      - {
+          series: 'litebus_outage_retries_total{job="billing",litebus_contract="charge"}',
+          values: '1x5 2x6 3x100',
+        }
+    alert_rule_test:
+      - { alertname: LiteBusOutage, eval_time: 5m }
+      - alertname: LiteBusOutage
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: billing, litebus_contract: charge }
+            exp_annotations:
+              summary: 'Messages of charge are waiting out an outage in billing'
+              runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-out-an-outage'
+      - { alertname: LiteBusOutage, eval_time: 90m }
   - name: metrics that came by OTLP have their unit in their name
     interval: 1m
     input_series:

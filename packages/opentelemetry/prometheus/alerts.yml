@@ -78,6 +78,16 @@ groups:
         annotations:
           summary: 'Messages of {{ $labels.litebus_given_up_place }} are put off again and again by {{ $labels.job }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#skipped-messages'
+      - alert: LiteBusOutage
+        # The messages are delayed, so the age of the oldest due one does not show them. Their attempts are minutes to hours apart.
+        expr: |-
+          sum by (job, litebus_contract) (increase(litebus_outage_retries_total[1h])) > 0
+            or sum by (job, litebus_contract) (litebus_outage_retries_total unless litebus_outage_retries_total offset 1h)
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Messages of {{ $labels.litebus_contract }} are waiting out an outage in {{ $labels.job }}'
+          runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-out-an-outage'
       - alert: LiteBusStepsFailing
         # A refusal, as of a declined card, is an ordinary end of a step.
         expr: sum by (job, litebus_contract, litebus_step) (rate(litebus_workflow_attempts_failed_total{litebus_failure_category!="REJECTED"}[5m])) > 0.1

@@ -27,7 +27,6 @@ function inboxWith(change: (store: InboxStore) => Partial<InboxStore> = () => ({
     store: { ...given, ...change(given) },
     clock,
     telemetry: openTelemetry(sdk.providers),
-    timeoutBudget: false,
     handlers: [
       defineHandler({
         contract: orderPlaced,

@@ -115,8 +115,8 @@ export async function explainMessage(
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const situation = await readSituation(context)
-  const reason = await reasonOf(current, situation)
   const steps = await readStepRecords(context, axis, id)
+  const reason = await reasonOf(current, situation, steps)
   const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
   return definedOptions<MessageDetails>({
     message: current.message,

@@ -29,7 +29,7 @@ import type { RoutingOptions } from './route.ts'
 import { createTransportDispatcher } from './transport-dispatcher.ts'
 
 /** Options of {@link createOutboxProcessor}: exactly one of `transport` and `dispatcher`. */
-export interface OutboxProcessorOptions<TTransaction> extends ProcessorTuning {
+export interface OutboxProcessorOptions<TTransaction> extends Omit<ProcessorTuning, 'finalErrors'> {
   /** The outbox store of a storage. */
   readonly store: MessageStore<TTransaction>
   /** The broker to publish to. */

@@ -9,15 +9,13 @@ describe('later messages of an ordering key wait for the head message', () => {
     ['is released', { kind: 'unavailable', delayMs: 1000 }],
     ['has an unknown outcome', { kind: 'persistFailed' }],
     ['has lost its lease', { kind: 'leaseLost' }],
-    ['is released because the timeout budget is used up', timedOut],
+    ['is retried', timedOut],
   ])('when the head message %s', async (_, outcome) => {
     const { add, processor, seen, stateOf } = bench()
-    // The first one uses up the timeout budget.
-    const [parked, head, behind = ''] = await add('other', 'key', 'key')
-    const options = { concurrency: 1, maxAttempts: 1, timeoutBudget: { max: 1 } }
-    await using subject = processor(({ message }) => (message.id === parked ? timedOut : outcome), options)
+    const [head, behind = ''] = await add('key', 'key')
+    await using subject = processor(() => outcome, { concurrency: 1 })
     await subject.processPending()
-    expect(seen.map(({ message }) => message.id)).toEqual([parked, head])
+    expect(seen.map(({ message }) => message.id)).toEqual([head])
     expect(await stateOf(behind)).toBe('awaiting')
   })
 

@@ -1,10 +1,19 @@
 import { describe, expect, it } from '@jest/globals'
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { bench, succeed } from './arrange.ts'
+import { bench as inboxBench, succeed } from './arrange.ts'
 
 const away = { kind: 'failed', failure: { category: 'DEPENDENCY', code: 'ECONNREFUSED' } } as const
 
-describe('during an outage of a handler dependency', () => {
+/** The store of the bench, presented as an outbox. */
+function bench() {
+  const given = inboxBench()
+  const store = { ...given.storage.inbox, axis: 'outbox' } as const
+  const processor: typeof given.processor = (dispatch, options) =>
+    given.processor(dispatch, { store, ...options })
+  return { ...given, processor }
+}
+
+describe('during an outage of the broker of an outbox', () => {
   it('at most ten messages are parked, and the rest run after the dependency recovers', async () => {
     const { add, clock, logged, processor, storage } = bench()
     await add(...Array.from({ length: 100 }, () => undefined))

@@ -184,7 +184,7 @@ export function createMemoryTimers(
   const take = (
     { name, message, ...timer }: Timer & { readonly name: string; readonly message: NewMessage },
     fired: { readonly at: number; readonly firingId: string },
-    { tickOf, rowsOf, tickRows }: Taking,
+    { tickOf, onMerge, rowsOf, tickRows }: Taking,
     transaction: OpenTransaction,
   ): NewMessage | undefined => {
     const { series, key = '' } = timer
@@ -195,7 +195,7 @@ export function createMemoryTimers(
     const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
     const tick =
       series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
-    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []))
+    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []), onMerge)
     const tickIds = merged?.rowIds ?? timer.tickIds
     timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
     if (tick === undefined || !merged?.rows.length) return undefined

@@ -19,8 +19,8 @@ const briefly = { ...runOnce, timeoutMs: 8000 }
 
 export const workers = [
   scenario(
-    'runs beyond maxAttempts back off through a restart, unless the handler has a single attempt',
-    ['extraRuns', 'strictAttempts'],
+    'an outage keeps to a written backoff and maxAttempts through a restart',
+    ['outageDelays', 'strictAttempts'],
     { errands: true },
     [errand('lenient'), errand('strict'), wait(8000), { on, restart: true }],
   ),

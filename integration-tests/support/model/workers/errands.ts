@@ -8,9 +8,8 @@ import type { Release } from '../releases.ts'
 import { errandLimits, type ErrandRun } from './journal.ts'
 
 export const errandGroup = 'errands'
-const { patientDelayMs, lenientDelayMs, retentionMs } = errandLimits
-/** More messages than the timeout budgets of two workers let become dead letters. */
-const crowd = 22
+const { patientDelayMs, lenientAttempts, lenientDelayMs, retentionMs } = errandLimits
+const crowd = 5
 
 /** How many are sent at once, and how often each times out. */
 const kinds: Record<Errand, { count: number; timeouts: number; options?: Partial<MessageHandler<string>> }> =
@@ -23,7 +22,7 @@ const kinds: Record<Errand, { count: number; timeouts: number; options?: Partial
     lenient: {
       count: crowd,
       timeouts: 4,
-      options: { maxAttempts: 2, backoff: { initialDelayMs: lenientDelayMs, jitter: 'none' } },
+      options: { maxAttempts: lenientAttempts, backoff: { initialDelayMs: lenientDelayMs, jitter: 'none' } },
     },
     strict: { count: crowd, timeouts: 1, options: { maxAttempts: 1 } },
     quick: { count: 3, timeouts: 0 },

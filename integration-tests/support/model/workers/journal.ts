@@ -2,7 +2,12 @@ import type { Errand } from '../history.ts'
 import type { Span } from '../journal.ts'
 
 /** The options of the errands. */
-export const errandLimits = { patientDelayMs: 400_000, lenientDelayMs: 2000, retentionMs: 60_000 }
+export const errandLimits = {
+  patientDelayMs: 400_000,
+  lenientAttempts: 3,
+  lenientDelayMs: 2000,
+  retentionMs: 60_000,
+}
 
 export interface ErrandRun {
   readonly kind: Errand

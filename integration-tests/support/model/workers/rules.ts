@@ -33,18 +33,17 @@ function explicitDelays(journal: Journal) {
   return judgeDelays(journal, 'patient', () => errandLimits.patientDelayMs)
 }
 
-/** Runs beyond `maxAttempts` back off, across instances. Before the first, the log says how to turn them off. */
-function* extraRuns(journal: Journal) {
-  yield* judgeDelays(journal, 'lenient', (index) => errandLimits.lenientDelayMs * 2 ** index)
-  const hint = journal.warnings.find(({ text }) => text.includes('timeoutBudget: false'))
-  if (runsOf(journal, 'lenient').some(([, , extra]) => extra && extra.step < (hint?.step ?? Infinity)))
-    yield 'a handler exceeded its maxAttempts without a hint'
+/** The attempts of an outage follow a written backoff, across instances. */
+function outageDelays(journal: Journal) {
+  return judgeDelays(journal, 'lenient', (index) => errandLimits.lenientDelayMs * 2 ** index)
 }
 
-/** With a single attempt, there are no such runs. */
+/** A written `maxAttempts` also holds during an outage. */
 function* strictAttempts(journal: Journal) {
   for (const runs of runsOf(journal, 'strict'))
     yield runs.length > 1 && 'a strict errand exceeded its maxAttempts'
+  for (const runs of runsOf(journal, 'lenient'))
+    yield runs.length > errandLimits.lenientAttempts && 'a lenient errand exceeded its maxAttempts'
 }
 
 /** An invocation that has time left has done the work that was due, including what its handlers have caused. */
@@ -120,7 +119,7 @@ export const workerRules = {
   scripts,
   orphans,
   explicitDelays,
-  extraRuns,
+  outageDelays,
   strictAttempts,
   dueWork,
   housekeeping,

@@ -43,7 +43,7 @@ async function openShop() {
   const workflow = defineWorkflow({
     contract: checkout,
     onCancel: 'throw',
-    timeoutBudget: false,
+    maxAttempts: 10,
     backoff: { initialDelayMs: 3_600_000 },
     async handle(order, { step, receive }) {
       const release = ({ stepId }: { stepId: string }) => {

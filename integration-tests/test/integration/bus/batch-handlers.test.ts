@@ -131,7 +131,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
       count: 4,
       clock,
       handler: { maxAttempts: 2, backoff: { initialDelayMs: 1 }, timeoutMs: 10_000 },
-      worker: { abortWaitMs: 20, timeoutBudget: false },
+      worker: { abortWaitMs: 20 },
       act(numbers, signal) {
         if (!numbers.includes(2)) return undefined
         hanging = signal

@@ -3,24 +3,13 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { ListQueuesCommand, SQSClient } from '@aws-sdk/client-sqs'
 import { afterAll, describe, expect, it } from '@jest/globals'
-import { createBus, defineWorkflow } from '@litebus/bus'
-import { createConsumer } from '@litebus/consumer'
-import {
-  classifyHttpOutage,
-  defineBatchHandler,
-  defineContract,
-  defineHandler,
-  silentLogger,
-} from '@litebus/core'
-import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { classifyHttpOutage } from '@litebus/core'
 import { request } from '@octokit/request'
 import axios from 'axios'
 import got from 'got'
 import ky from 'ky'
+import OpenAI from 'openai'
 import Stripe from 'stripe'
-import { eventually } from '../../../support/services/index.ts'
-import { testDatabase } from '../../../support/storages/test-database.ts'
-import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 /** What the provider answers. */
 let answer:
@@ -51,6 +40,7 @@ const stripe = new Stripe('sk_test_dummy', {
   maxNetworkRetries: 0,
   telemetry: false,
 })
+const openAi = new OpenAI({ baseURL: url, apiKey: 'dummy', maxRetries: 0 })
 const clients = {
   async fetch() {
     const response = await fetch(url)
@@ -63,6 +53,7 @@ const clients = {
   Octokit: () => request('GET /', { baseUrl: url }),
   'the AWS SDK': () => sqs.send(new ListQueuesCommand()),
   Stripe: () => stripe.customers.list(),
+  OpenAI: () => openAi.models.list(),
 }
 
 describe.each(Object.entries(clients))('an error of %s', (name, call) => {
@@ -73,18 +64,21 @@ describe.each(Object.entries(clients))('an error of %s', (name, call) => {
     return result.reason
   }
 
-  it.each([408, 429, 502, 503, 504])('is an outage with the status %i, also as a cause', async (status) => {
-    const error = await errorAfter({ status, body: json })
-    const outage = { category: 'DEPENDENCY', code: `HTTP_${String(status)}` }
-    expect(classifyHttpOutage(error)).toEqual(outage)
-    expect(classifyHttpOutage(new Error('wrapped', { cause: error }))).toEqual(outage)
-  })
+  it.each([408, 429, 502, 503, 504, 522, 529])(
+    'is an outage with the status %i, also as a cause',
+    async (status) => {
+      const error = await errorAfter({ status, body: json })
+      const outage = { category: 'DEPENDENCY', code: `HTTP_${String(status)}` }
+      expect(classifyHttpOutage(error)).toEqual(outage)
+      expect(classifyHttpOutage(new Error('wrapped', { cause: error }))).toEqual(outage)
+    },
+  )
 
-  it.each([400, 401, 403, 404, 409, 500])('is none with the status %i', async (status) => {
+  it.each([400, 401, 403, 404, 409, 500, 501, 505])('is none with the status %i', async (status) => {
     expect(classifyHttpOutage(await errorAfter({ status, body: json }))).toBeUndefined()
   })
 
-  if (name !== 'Stripe' && name !== 'the AWS SDK')
+  if (!['Stripe', 'the AWS SDK', 'OpenAI'].includes(name))
     it.each([
       ['the primary limit', true, { 'x-ratelimit-remaining': '0' }, 'API rate limit exceeded'],
       ['a secondary limit', true, { 'retry-after': '60', 'x-github-request-id': 'A' }, 'Slow down'],
@@ -157,6 +151,7 @@ it.each([
   ['axios with a signal', () => axios.get(url, { proxy: false, signal: AbortSignal.timeout(20) })],
   ['got', () => got(url, { retry: { limit: 0 }, timeout: { request: 20 } })],
   ['ky', () => ky(url, { retry: 0, timeout: 20 })],
+  ['OpenAI', () => openAi.models.list({ timeout: 20 })],
 ])('a timeout of %s is an outage, also as a cause', async (_, call) => {
   answer = 'never'
   const error: unknown = await call().catch((thrown: unknown) => thrown)
@@ -232,84 +227,21 @@ it('ends at a circular cause, and ignores values that are no errors', () => {
     expect(classifyHttpOutage(value)).toBeUndefined()
 })
 
-const charge = defineContract<number>({ name: 'charge', version: 1 })
-const quick = { maxAttempts: 2, backoff: { kind: 'fixed', initialDelayMs: 1 } } as const
-const call = async () => {
-  await clients.axios()
-}
-
-describe.each([
-  ['a handler', defineHandler({ contract: charge, handle: call })],
-  ['a batch handler', defineBatchHandler({ contract: charge, handle: call })],
-  ['a step', defineWorkflow({ contract: charge, handle: (_, { step }) => step('call', call) })],
-])('in an outage of the provider of %s,', (_, handler) => {
-  it('all messages but the budget of ten wait until the provider is back', async () => {
-    const deadLetters = 10
-    answer = { status: 503, body: json }
-    await using database = await testDatabase(databaseKind)
-    const storage = database.open({ logger: silentLogger })
-    const keptAlive = new Set<string>()
-    const states = async () => (await storage.inbox.query({})).records.map(({ state }) => state)
-    const failures = new Map<string, number>()
-    await using bus = createBus({
-      storage,
-      handlers: [handler],
-      worker: quick,
-      logger: silentLogger,
-      onError(_, { messageId }) {
-        failures.set(messageId, (failures.get(messageId) ?? 0) + 1)
-        if (failures.get(messageId) === 4) keptAlive.add(messageId)
-      },
-    })
-    await bus.start()
-    await bus.sendBatch(
-      charge,
-      Array.from({ length: 15 }, (_, message) => ({ message })),
-    )
-    await eventually(
-      async () => {
-        expect((await states()).filter((state) => state === 'parked')).toHaveLength(deadLetters)
-        expect(keptAlive.size).toBe(15 - deadLetters)
-      },
-      { expectation: 'each message is a dead letter or outlives its attempts' },
-    )
-    answer = { status: 200, body: '{}' }
-    await eventually(
-      async () => {
-        expect((await states()).filter((state) => state === 'succeeded')).toHaveLength(15 - deadLetters)
-      },
-      { expectation: 'the other messages succeed' },
-    )
-  })
+it.each([
+  [{ errors: [{ reason: 'userRateLimitExceeded' }] }, 'HTTP_THROTTLED'],
+  [{ details: [{ reason: 'RATE_LIMIT_EXCEEDED' }] }, 'HTTP_THROTTLED'],
+  [{ errors: [{ reason: 'insufficientPermissions' }] }, undefined],
+])('a 403 of Google is judged by its reason: %j', async (error, code) => {
+  answer = { status: 403, body: JSON.stringify({ error }) }
+  expect((await clients.axios().then(() => undefined, classifyHttpOutage))?.code).toBe(code)
 })
 
 it.each([
-  ['pauses after ten dead letters', 2, 10],
-  ['with a single attempt never repeats a call', 1, 12],
-])('in an outage of its provider, a consumer %s', async (_, maxAttempts, deadLetters) => {
-  answer = { status: 503, body: json }
-  const broker = memoryBroker({ queues: [{ name: 'charges' }, { name: 'dead' }] })
-  const transport = memoryTransport({ broker })
-  const errors: string[] = []
-  await using consumer = createConsumer({
-    transport,
-    source: 'charges',
-    handlers: [defineHandler({ contract: charge, handle: call })],
-    retry: { mode: 'inline', maxAttempts, backoff: quick.backoff, deadLetterDestination: 'dead' },
-    concurrency: 1,
-    logger: { ...silentLogger, error: (line) => void errors.push(line) },
-  })
-  await consumer.start()
-  const headers = { 'litebus-contract-name': 'charge', 'litebus-contract-version': '1' }
-  for (const messageId of Array.from({ length: 12 }, () => crypto.randomUUID()))
-    await transport.publisher.publish([
-      { destination: 'charges', messageId, headers, body: Buffer.from('1') },
-    ])
-  await eventually(
-    () => {
-      expect(broker.count('dead').ready).toBe(deadLetters)
-      expect(errors.join().includes('the timeout budget is used up')).toBe(deadLetters < 12)
-    },
-    { expectation: 'each message is a dead letter or waits' },
-  )
+  [{ code: 'slack_webapi_rate_limited_error' }, 'DEPENDENCY'],
+  [{ retryAfter: 30 }, 'DEPENDENCY'],
+  [{ name: 'SequelizeConnectionError' }, 'DEPENDENCY'],
+  [{ code: 'REQUEST_TIMED_OUT' }, 'TIMEOUT'],
+  [{ message: 'the rate limit of this plan is no timeout' }, undefined],
+])('the name and code of an error can say outage, but not its text: %j', (fields, category) => {
+  expect(classifyHttpOutage(Object.assign(new Error('failed'), fields))?.category).toBe(category)
 })

@@ -6,8 +6,6 @@ import { storageKinds, testStorage } from '../../../support/storages/tested-stor
 const hour = 3_600_000
 const job = defineContract<string>({ name: 'job', version: 1 })
 const doubling = { initialDelayMs: hour, jitter: 'none' } as const
-/** The first dead letter uses up this budget. */
-const worker = { timeoutBudget: { max: 1, refillMs: 100 * hour } }
 
 function timeOut(): never {
   throw new DOMException('no answer', 'TimeoutError')
@@ -20,7 +18,6 @@ describe.each(storageKinds)('in %s', (kind) => {
     options: TestBusOptions<unknown> = {},
   ) {
     const hours: number[] = []
-    const warnings: string[] = []
     const startedAt = Date.now()
     const handler = defineHandler({
       ...own,
@@ -35,12 +32,11 @@ describe.each(storageKinds)('in %s', (kind) => {
       ...data.forTestBus(),
       ...options,
       handlers: [handler],
-      logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+      logger: silentLogger,
     })
     for (const text of ['first', 'second']) await bus.deliver(job, text, { orderingKey: text })
     await bus.advance(24 * hour)
-    const hints = warnings.filter((text) => text.includes('set timeoutBudget: false on the handler')).length
-    return { hours, hints, deadLetters: (await bus.deadLetters()).length }
+    return { hours }
   }
 
   it('an hourly backoff retries hourly, whatever the limit of the worker', async () => {
@@ -49,22 +45,6 @@ describe.each(storageKinds)('in %s', (kind) => {
       { worker: { backoff: { maxDelayMs: 1000 } } },
     )
     expect(hours).toEqual([0, 1, 2, 3])
-  })
-
-  it('runs beyond maxAttempts back off, and the handler is told how to turn them off', async () => {
-    expect(await runDay({ maxAttempts: 2, backoff: doubling }, { worker })).toEqual({
-      hours: [0, 1, 3, 7, 15],
-      hints: 1,
-      deadLetters: 1,
-    })
-  })
-
-  it('a handler with timeoutBudget: false has no extra runs', async () => {
-    expect(await runDay({ timeoutBudget: false }, { worker: { ...worker, maxAttempts: 2 } })).toEqual({
-      hours: [0, 0],
-      hints: 0,
-      deadLetters: 2,
-    })
   })
 
   it('a message that is postponed without a valid delay backs off', async () => {
@@ -101,10 +81,4 @@ describe.each(storageKinds)('in %s', (kind) => {
     await second.requeue({ ids: [id] })
     expect(await second.countRefundedRuns(await lease(second), 'extra')).toEqual([1])
   })
-})
-
-it.each([true, { max: 5 }])('a handler with timeoutBudget %j is refused', (timeoutBudget) => {
-  expect(() =>
-    defineHandler({ contract: job, timeoutBudget: timeoutBudget as never, handle: timeOut }),
-  ).toThrow('expected handler.timeoutBudget to be false or omitted')
 })

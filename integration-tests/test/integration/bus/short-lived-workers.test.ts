@@ -243,7 +243,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(sizes).toEqual([20, 10])
   })
 
-  it('the runs of a bus share the timeout budget, and it is healthy between them', async () => {
+  it('a bus is healthy between its runs, also if they have made dead letters', async () => {
     await using service = await openService()
     const bus = service.bus({
       handlers: [
@@ -255,11 +255,11 @@ describe.each(storageKinds)('in %s', (kind) => {
               : Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
         }),
       ],
-      worker: { maxAttempts: 2, timeoutBudget: { max: 1 }, backoff: { initialDelayMs: 3_600_000 } },
+      worker: { maxAttempts: 2, backoff: { initialDelayMs: 3_600_000 } },
     })
     for (const n of [0, 1]) {
       await bus.send(job, n)
-      expect((await bus.runOnce()).unhandled).toBe(n)
+      expect((await bus.runOnce()).unhandled).toBe(0)
     }
     expect((await bus.health()).status).toBe('up')
   })

@@ -45,7 +45,6 @@ async function open(kind: StorageKind, { requireTransaction = false } = {}) {
         contract: single,
         transactional: true,
         maxAttempts: 1,
-        timeoutBudget: false,
         handle: () => act(),
       }),
       defineBatchHandler({ contract: batch, handle: () => act() }),

@@ -200,23 +200,6 @@ it('a step has its own backoff, and reports each failed attempt', async () => {
   expect(count.mock.calls.filter(([id]) => /processor\.failed/u.test(JSON.stringify(id)))).toHaveLength(3)
 })
 
-it.each([
-  [{}, 10],
-  [{ maxAttempts: 2 }, 15],
-])(
-  'in an outage, the timeout budget applies to steps without their own limit (%j)',
-  async (options, finals) => {
-    const outage = () => Promise.reject(Object.assign(new Error('down'), { code: 'ECONNREFUSED' }))
-    await using service = await open(
-      'memory',
-      workflow(({ step }) => step('a', outage, options)),
-    )
-    for (let n = 0; n < 15; n++) await service.start()
-    await service.bus.advance(60_000)
-    expect(await service.bus.deadLetters()).toHaveLength(finals)
-  },
-)
-
 it("a step may take longer than the workflow's timeout", async () => {
   const handler = workflow(
     ({ step }) => step('a', ({ signal }) => delay(600, 'done', { signal }), { timeoutMs: hour }),

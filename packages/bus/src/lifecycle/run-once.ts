@@ -160,8 +160,7 @@ function startTimedDrain<TTransaction>(
   const shortRun = { stopsAt: deadline, abortsAt: deadline + graceMs, lengthMs: workMs + graceMs, waitedMs }
   const { runtimes, ...assembly } = blueprint.assemble({
     findPeers: (partition) => lifecycle.findPeers(partition),
-    // The groups of a plan outlive a run.
-    extraFeatures: () => [{ workerWiring: (group) => ({ timeoutBudgetKey: group, shortRun }) }],
+    extraFeatures: () => [{ workerWiring: () => ({ shortRun }) }],
   })
   const [home, ...others] = runtimes
   // A `graceMs` would extend the stop beyond the end of the run.

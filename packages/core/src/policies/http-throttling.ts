@@ -1,4 +1,4 @@
-/* Recognizes the answers with which AWS and GitHub throttle a caller. Both often use a status other than 429. */
+/* Recognizes the answers with which AWS, GitHub and Google throttle a caller. They often use a status other than 429. */
 
 /** The names that the AWS SDK itself retries as throttling (`THROTTLING_ERROR_CODES` of Smithy). Most come with the status 400. */
 const awsNames: ReadonlySet<unknown> = new Set([
@@ -18,6 +18,12 @@ const awsNames: ReadonlySet<unknown> = new Set([
   'TransactionInProgressException',
 ])
 
+/** The body of an error of Google's APIs. The older ones list their reasons in `errors`, and the newer ones in `details`. */
+interface GoogleError {
+  readonly errors?: unknown
+  readonly details?: unknown
+}
+
 /** A response of any client. */
 interface Answer {
   readonly status?: unknown
@@ -25,7 +31,7 @@ interface Answer {
   /** A `Headers` object, or a record with names in lower case. */
   readonly headers?: Readonly<Record<string, unknown>> | null
   /** The parsed body, in axios and Octokit. */
-  readonly data?: { readonly message?: unknown } | null
+  readonly data?: { readonly message?: unknown; readonly error?: GoogleError | null } | null
   /** The text of the body, in got. */
   readonly body?: unknown
 }
@@ -38,9 +44,13 @@ interface Refusal extends Answer {
   readonly $retryable?: { readonly throttling?: unknown } | null
 }
 
-/** Whether an error or response says that AWS or GitHub has throttled the call. */
+/** Whether an error or response says that AWS, GitHub or Google has throttled the call. */
 export function isProviderThrottling(error: Refusal): boolean {
-  return isAwsThrottling(error) || isGitHubThrottling(error.response ?? error)
+  return (
+    isAwsThrottling(error) ||
+    isGitHubThrottling(error.response ?? error) ||
+    isGoogleThrottling(error.response ?? error)
+  )
 }
 
 function isAwsThrottling({ name, $metadata, $retryable }: Refusal): boolean {
@@ -61,5 +71,16 @@ function isGitHubThrottling({ status, statusCode, headers, data, body }: Answer)
     header('x-ratelimit-remaining') === '0' ||
     (header('retry-after') !== undefined && header('x-github-request-id') !== undefined) ||
     (typeof message === 'string' && message.includes('secondary rate limit'))
+  )
+}
+
+/** The reasons are `rateLimitExceeded`, `userRateLimitExceeded` and `RATE_LIMIT_EXCEEDED`. */
+function isGoogleThrottling({ status, data }: Answer): boolean {
+  const entries = [data?.error?.errors, data?.error?.details].flat() as (
+    { readonly reason?: unknown } | null | undefined
+  )[]
+  return (
+    status === 403 &&
+    entries.some((one) => typeof one?.reason === 'string' && /rate_?limit/iu.test(one.reason))
   )
 }

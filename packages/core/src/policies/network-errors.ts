@@ -1,4 +1,4 @@
-import type { Failure } from './failure.ts'
+import { failureCode, type Failure } from './failure.ts'
 
 const dependencyCodes: ReadonlySet<string> = new Set([
   'ECONNREFUSED',
@@ -11,6 +11,10 @@ const dependencyCodes: ReadonlySet<string> = new Set([
   'ENETUNREACH',
   'ENETDOWN',
   'UND_ERR_SOCKET',
+  // The peer of an HTTP/2 session has reset a stream, or is closing the session.
+  'ERR_HTTP2_STREAM_ERROR',
+  'ERR_HTTP2_SESSION_ERROR',
+  'ERR_HTTP2_GOAWAY_SESSION',
   // Codes of postgres.js and mysql2 for a connection that closed during a query.
   'CONNECTION_CLOSED',
   'CONNECTION_DESTROYED',
@@ -45,4 +49,21 @@ export function codeOf(value: unknown): string {
   const code =
     typeof value === 'object' && value !== null ? (value as { readonly code?: unknown }).code : undefined
   return typeof code === 'string' ? code : ''
+}
+
+/** Codes like `SMTP_550` come from source code, and say more than the class. */
+export function ownCode(error: object): string | undefined {
+  const code = codeOf(error)
+  return /^[A-Z][A-Z0-9_]{1,39}$/u.test(code) ? code : undefined
+}
+
+/** The name of the class comes from source code; the `name` property could come from anywhere. */
+export function className(error: object): string {
+  // Read from the prototype: a thrown parsed payload may have its own `constructor` field.
+  const { constructor } = (Object.getPrototypeOf(error) ?? {}) as {
+    readonly constructor?: { readonly name?: unknown }
+  }
+  return typeof constructor?.name === 'string' && constructor.name !== ''
+    ? failureCode(constructor.name)
+    : 'ERROR'
 }

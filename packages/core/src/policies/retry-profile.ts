@@ -9,11 +9,11 @@ import type { FailureCategory } from './failure.ts'
 export type RetryMode =
   'none' | 'inline' | 'blocking' | 'pausePartition' | 'retryDestination' | 'brokerDelayed'
 
-/** How failures at one destination are handled. Automatic retry is opt-in. */
+/** How failures at one destination are handled. */
 export interface RetryProfile {
-  /** Where a retry happens. @defaultValue 'none' */
+  /** Where a retry happens. @defaultValue 'none', except that an outage gets ten attempts inline unless you set `maxAttempts` */
   readonly mode?: RetryMode
-  /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`, 10 otherwise */
+  /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`. Otherwise 10, or 30 while the latest failure is an outage. */
   readonly maxAttempts?: number
   /**
    * Whether later messages may overtake a message that is being retried.

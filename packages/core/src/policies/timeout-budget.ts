@@ -6,23 +6,15 @@ import { categoriesRule } from './categories-rule.ts'
 import type { FailureCategory } from './failure.ts'
 
 /**
- * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
- * used up, a consumer holds its deliveries and waits, and a processor releases the message without using its last
- * attempt. This keeps an outage from dead-lettering a whole queue.
- *
- * In an inbox, each handler and each step of a workflow has its own budget. The handlers of a consumer share one.
+ * Limits how many messages of an outbox may be dead-lettered because the broker did not respond. When the budget is used up, a
+ * relay releases a message without using its last attempt. This keeps an outage from dead-lettering the whole outbox.
  */
 export interface TimeoutBudgetOptions {
   /** Failure categories that the budget applies to. @defaultValue TIMEOUT and DEPENDENCY */
   readonly categories?: readonly FailureCategory[]
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /**
-   * How many more dead letters the budget allows after each success of its handler or step. In an inbox, this does not apply
-   * to the throttling of an HTTP API, because a rate limit always lets some calls succeed.
-   *
-   * @defaultValue 1
-   */
+  /** How many more dead letters the budget allows after each success. @defaultValue 1 */
   readonly perSuccess?: number
   /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number
@@ -30,47 +22,20 @@ export interface TimeoutBudgetOptions {
 
 /** A token bucket: each dead letter takes one token. No I/O. */
 export interface TimeoutBudget {
-  /** Whether a failure of this category needs a token. */
-  applies(category: FailureCategory): boolean
-  /** Takes a token, if there is one. A throttled call gets only as many as if no message had succeeded. */
-  take(isThrottled?: boolean): boolean
+  /** Whether a message may become a dead letter after a failure of this category. Takes a token if that needs one. */
+  allowsFailure(category: FailureCategory): boolean
   /** Records a successful message, which adds tokens. */
   succeeded(): void
-  /** Milliseconds until there is a token, 0 when there is one now. */
-  untilToken(): number
 }
 
 /**
- * Creates a budget of `max` tokens. A message that keeps timing out needs a token to become a dead letter. The budget
- * starts full, so the first few such messages need not wait. With the defaults, an outage that makes all messages time
- * out causes 10 dead letters, and then one more every 5 minutes.
+ * Creates a budget of `max` tokens. It starts full, so with the defaults, an outage that makes all messages time out causes 10
+ * dead letters, and then one more every 5 minutes.
  */
 export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,
   clock: Pick<Clock, 'monotonic'>,
 ): TimeoutBudget {
-  return createBucket(options, clock)
-}
-
-type Bucket = TimeoutBudget & { isFull(): boolean }
-
-/**
- * Successes show that an outage is over, but not that throttling is. So a throttled call needs a second token, from a
- * bucket that only time refills.
- */
-function createBucket(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock, 'monotonic'>): Bucket {
-  const ofAll = createTokens(options, clock)
-  const ofThrottled = createTokens(options, clock)
-  return {
-    ...ofAll,
-    take: (isThrottled = false) =>
-      ofAll.untilToken() === 0 && (!isThrottled || ofThrottled.take()) && ofAll.take(),
-    isFull: () => ofAll.isFull() && ofThrottled.isFull(),
-  }
-}
-
-function createTokens(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock, 'monotonic'>): Bucket {
-  const categories = new Set(options.categories)
   let tokens = options.max
   let since = clock.monotonic()
   const refill = (): void => {
@@ -81,8 +46,8 @@ function createTokens(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock
     since += gained * options.refillMs
   }
   return {
-    applies: (category) => categories.has(category),
-    take() {
+    allowsFailure(category) {
+      if (!options.categories.includes(category)) return true
       refill()
       if (tokens < 1) return false
       tokens -= 1
@@ -92,57 +57,6 @@ function createTokens(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock
       refill()
       tokens = Math.min(options.max, tokens + options.perSuccess)
     },
-    untilToken() {
-      refill()
-      return tokens >= 1 ? 0 : since + options.refillMs - clock.monotonic()
-    },
-    isFull() {
-      refill()
-      return tokens >= options.max
-    },
-  }
-}
-
-/** One budget per handler and step, since the success of one handler says nothing about the dependency of another. */
-export interface TimeoutBudgets {
-  /**
-   * Whether a message or step is allowed to fail permanently now. If the budget covers this category of failure, such
-   * as timeouts, each permanent failure uses one token, and the result is false when none is left.
-   */
-  allowsFailure(category: FailureCategory, contract: string, step?: string, isThrottled?: boolean): boolean
-  /** Adds tokens to the budget of this handler or step. */
-  succeeded(contract: string, step?: string): void
-}
-
-/**
- * The maximum number of steps per contract that get a budget of their own. A limit is needed because the name of a
- * step can contain an id, so the number of names is unbounded. All further steps share one budget. That shared
- * budget is refilled only as time passes, and not when a step succeeds.
- */
-const maxStepBudgets = 10
-const [ofHandler, ofFurtherSteps] = [Symbol('handler'), Symbol('further steps')]
-
-/** Creates the budgets of one processor. To save memory, budgets that are full again are dropped. */
-export function createTimeoutBudgets(
-  options: Required<TimeoutBudgetOptions>,
-  clock: Pick<Clock, 'monotonic'>,
-): TimeoutBudgets {
-  const byContract = new Map<string, Map<string | symbol, Bucket>>()
-  return {
-    allowsFailure(category, contract, step, isThrottled) {
-      if (!options.categories.includes(category)) return true
-      const kept = new Map([...(byContract.get(contract) ?? [])].filter(([, bucket]) => !bucket.isFull()))
-      const key =
-        step === undefined ? ofHandler : kept.has(step) || kept.size < maxStepBudgets ? step : ofFurtherSteps
-      const bucket = kept.get(key) ?? createBucket(options, clock)
-      byContract.set(contract, kept.set(key, bucket))
-      return bucket.take(isThrottled)
-    },
-    succeeded: (contract, step) =>
-      byContract
-        .get(contract)
-        ?.get(step ?? ofHandler)
-        ?.succeeded(),
   }
 }
 

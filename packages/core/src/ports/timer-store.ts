@@ -186,6 +186,8 @@ export interface FireOptions {
   readonly onlyJobs?: boolean
   /** The caller merges the triggers itself. @defaultValue false */
   readonly isMerged?: boolean
+  /** Called with each row of a tick that is omitted, because an earlier one has not started. */
+  readonly onMerge?: ((row: NewMessage) => void) | undefined
   /** Called for a timer that the inbox has refused, with the message that became a dead letter in its place. */
   readonly onDeadLetter?: (message: NewMessage, error: unknown) => void
 }

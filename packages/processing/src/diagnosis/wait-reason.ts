@@ -1,4 +1,4 @@
-import type { Hold, MessageSummary, LiveInstance, WorkItem } from '@litebus/core/adapter'
+import type { Hold, MessageSummary, LiveInstance, StepRecord, WorkItem } from '@litebus/core/adapter'
 import {
   sqlRequests,
   pausedContractsOf,
@@ -6,6 +6,7 @@ import {
   describeTenantLimits,
   limitOfTenant,
 } from '@litebus/core/internal'
+import { outageWaitOf } from './outage-waits.ts'
 import { describeDeadLetter, describeSetAside } from './repairs.ts'
 import {
   canComplete,
@@ -50,8 +51,15 @@ export interface WaitReason {
   }
 }
 
-/** Applies the rules of leasing to a message. Reasons that need an operator come before those that end by themselves. */
-export async function reasonOf(item: WorkItem, situation: Situation): Promise<WaitReason | undefined> {
+/**
+ * Applies the rules of leasing to a message. Reasons that need an operator come before those that end by themselves. With its
+ * `steps`, the reason of a workflow also tells an outage from other failures.
+ */
+export async function reasonOf(
+  item: WorkItem,
+  situation: Situation,
+  steps: readonly StepRecord[] = [],
+): Promise<WaitReason | undefined> {
   const { message, letter, predecessor } = item
   const { axis, group, state, dueAt, contractName, contractVersion } = message
   if (state === 'succeeded') return undefined
@@ -167,6 +175,8 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     return ready.detail === undefined ? { ...ready, ...heldWait } : ready
   }
   if (heldWait !== undefined) return { code: 'delayed', ...heldWait }
+  const outage = outageWaitOf(message, steps)
+  if (outage !== undefined) return { code: state === 'retryScheduled' ? 'retry' : 'delayed', text: outage }
   const wait = stepWaitOf(message)
   if (message.step !== undefined && wait !== undefined) {
     const { name, until } = message.step

@@ -7,7 +7,7 @@ import {
   createLogThrottle,
   withTimeout,
 } from '@litebus/core/adapter'
-import { timerOrderingKey, createGivenUpLog } from '@litebus/core/internal'
+import { createOutageLog, type SlowRetry, timerOrderingKey, createGivenUpLog } from '@litebus/core/internal'
 import { stackFrames } from '../policies/stack-frames.ts'
 
 /** The store operations of a processor. */
@@ -28,17 +28,15 @@ export interface ErrorLog {
    * but without further calls, the health check would keep reporting it.
    */
   forget(operation: StoreOperation): void
-  /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
+  /** Logs that a message was not dead-lettered because the broker seems to be down. */
   keptAlive(messageId: string, failure: Failure): void
+  /** Logs and counts that a message or step waits out an outage. */
+  readonly slowRetry: (retry: SlowRetry) => void
   /**
    * Logs and counts dead letters. If `onKeyDeadLetter` is `'block'`, it also schedules a separate warning with the
    * number of blocked ordering keys, which follows within about a minute.
    */
   deadLettered(letters: DeadLetters): void
-  /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
-  exceedsAttempts(message: StoredMessage, maxAttempts: number): void
-  /** Logs, once per contract, that a step gets more attempts than its workflow's `maxAttempts`. */
-  stepExceedsAttempts(message: StoredMessage, step: string): void
   /**
    * Logs a warning, once per contract, if the postponed message is a unique or debounced job. The later jobs with
    * the same key have to wait for such a job.
@@ -93,10 +91,8 @@ interface ErrorLogOptions {
 /** Creates the log, with no operation marked as failing. */
 export function createErrorLog(options: ErrorLogOptions): ErrorLog {
   const { logger, clock, name: processor, store } = options
-  const givenUp = createGivenUpLog({
-    ...options,
-    scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
-  })
+  const scope = store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox'
+  const givenUp = createGivenUpLog({ ...options, scope })
   const blockedKeys = createBlockedKeysLog(options)
   const absence = absenceOf(store, { logger, clock })
   const throttle = createLogThrottle(clock)
@@ -128,7 +124,7 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
     },
     keptAlive(messageId, { category, code }) {
       const text =
-        'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down; timeoutBudget: false turns this off'
+        'messages on their last attempt are retried, not dead-lettered: the broker seems to be down; timeoutBudget: false turns this off'
       const count = throttle(text)
       if (count > 0) logger.error(text, { processor, code, count })
       // Count the message as `skipped`, so that it shows up in the metrics. The gauge for the age of the oldest
@@ -140,25 +136,12 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
       givenUp.report({ ...letters, as: 'deadLettered', place: store.axis, fields })
       if (options.onKeyDeadLetter === 'block') blockedKeys.deadLettered()
     },
-    exceedsAttempts({ id: messageId, contractName }, maxAttempts) {
-      if (once(`${contractName} exceeds`) === 0) return
-      logger.warn(
-        'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
-        { processor, messageId, contractName, maxAttempts },
-      )
-    },
-    stepExceedsAttempts({ id: messageId, contractName }, step) {
-      if (once(`${contractName} step exceeds`) === 0) return
-      logger.warn(
-        'a step gets further attempts instead of failing, because its timeoutBudget is used up. In an outage, that is intended. But if the names of steps contain an id, they share one budget, which successes do not refill: for a strict limit, set maxAttempts on the step itself',
-        { processor, messageId, contractName, step },
-      )
-    },
+    slowRetry: createOutageLog({ ...options, scope }),
     postponed({ id: messageId, contractName, topic, orderingKey }) {
       if (topic === undefined || orderingKey !== timerOrderingKey(contractName, topic)) return
       if (once(`${contractName} postponed`) > 0)
         logger.warn(
-          "a tick, or a unique or debounced job, is postponed or waits, and the later jobs of its key wait for it or are skipped: unless that is intended, let it succeed once it is outdated, give its schedule overlap: 'allow', or give its workflow onWait: 'releaseKey'",
+          "a tick, or a unique or debounced job, is postponed or waits, and the later jobs of its key wait for it or are skipped: unless that is intended, let it succeed once it is outdated, or give its schedule overlap: 'allow'",
           { processor, messageId, contractName },
         )
     },

@@ -141,7 +141,7 @@ interface Taking extends FireOptions {
 
 /** Marks a timer as fired, or advances its series. Returns the message to append, unless a tick is skipped. */
 function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | undefined {
-  const { name, time, rowsOf, states, tickRows, tickOf, isCancellable = false } = taking
+  const { name, time, rowsOf, states, tickRows, tickOf, onMerge, isCancellable = false } = taking
   const { key, series } = timer
   // `startTimers` finds the document by the first part of this id.
   const firingId = `${name}.${uuidV7()}`
@@ -154,7 +154,7 @@ function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | un
     const tick = tickOf({ ...series, key, message })
     message =
       series.skipsOverlap === true && timer.tickIds?.some(states.isQueued) === true ? undefined : tick.message
-    const merged = message && mergeTick(rowsOf(message), states.findUnstarted(timer.tickIds ?? []))
+    const merged = message && mergeTick(rowsOf(message), states.findUnstarted(timer.tickIds ?? []), onMerge)
     if (message !== undefined && merged?.rows.length) tickRows.set(message.id, merged.rows)
     else message = undefined
     doc.timer = {

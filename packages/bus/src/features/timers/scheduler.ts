@@ -89,8 +89,17 @@ export function createScheduler<TTransaction>(
           copyForGroup(message, group, subscriptions.lineageOf(message.contractName, group)),
         )
   }
+  const onMerge = ({ contractName, group }: NewMessage): void => {
+    const count = throttle(JSON.stringify(['merged', contractName, group]))
+    if (count > 0)
+      logger.warn('ticks were omitted, because an earlier one has not started and stands for them', {
+        contractName,
+        group,
+        count,
+      })
+  }
   const tickers = schedules.map((schedule) =>
-    createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
+    createTicker(schedule, plan, { timers, subscriptions, rowsOf, onMerge, logger }),
   )
   const receiving = { ingresses, withholds, transport, pollMs, clock, logger }
   const timeouts = createHeldTimeouts(inbox.steps.workflows, receiving)
@@ -114,6 +123,7 @@ export function createScheduler<TTransaction>(
       isMerged: true,
       onlyJobs,
       onDeadLetter,
+      onMerge,
       tickOf,
     })
     return fired > 0 ? 0 : onlyJobs ? catchUpCheckMs : lockedMs

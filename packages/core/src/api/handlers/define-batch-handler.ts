@@ -3,6 +3,7 @@ import { optional, type OptionShape } from '../../util/options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
 import type { MessageBusContext } from './bus-context.ts'
 import type { ClockContext } from './handler-context.ts'
+import { noTimeoutBudget } from '../../policies/attempts.ts'
 import { handlerShape } from './handler-faults.ts'
 import type {
   HandlerBatching,
@@ -61,7 +62,8 @@ const shape: OptionShape<BatchHandlerOptions<unknown>> = {
   group: handlerShape.group,
   maxAttempts: handlerShape.maxAttempts,
   backoff: handlerShape.backoff,
-  timeoutBudget: handlerShape.timeoutBudget,
+  finalErrors: handlerShape.finalErrors,
+  ...noTimeoutBudget,
   timeoutMs: handlerShape.timeoutMs,
   acceptsSteps: handlerShape.acceptsSteps,
   maxMessages: optional.integer(defaultMaxMessages, { min: 1, max: 1000 }),

@@ -1,6 +1,8 @@
 import { optional, type OptionShape } from '../../util/options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
+import { noTimeoutBudget } from '../../policies/attempts.ts'
 import { backoffRule } from '../../policies/backoff.ts'
+import { namedErrorsRule } from '../../policies/final-errors.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 /** Validation rules for a handler. */
@@ -10,11 +12,8 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   group: 'text?',
   maxAttempts: optional.integer(undefined, { min: 1, max: 1_000_000 }),
   backoff: backoffRule(),
-  timeoutBudget: optional.that(
-    optional.any(undefined),
-    (value: unknown) => value === false,
-    'to be false or omitted, found another value; set the size of the budget under worker or groups',
-  ),
+  finalErrors: namedErrorsRule,
+  ...noTimeoutBudget,
   timeoutMs: optional.duration(undefined, { min: 1 }),
   transactional: optional.checked(optional.any(undefined), (checks, name, value: unknown) => {
     checks.that(typeof value === 'boolean', `expected ${name} to be true or false, found ${typeof value}`)
@@ -33,6 +32,7 @@ const methodNames: ReadonlySet<string> = new Set([
   'group',
   'maxAttempts',
   'backoff',
+  'finalErrors',
   'timeoutBudget',
   'timeoutMs',
   'maxPerCommit',

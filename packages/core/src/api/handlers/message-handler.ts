@@ -1,5 +1,6 @@
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { BackoffOptions } from '../../policies/backoff.ts'
+import type { NamedErrors } from '../../policies/final-errors.ts'
 import type { HandlerContext } from './handler-context.ts'
 import type { HandlerResult } from './handler-result.ts'
 
@@ -23,20 +24,19 @@ export interface MessageHandler<T, TTransaction = unknown> {
    */
   readonly group?: string
   /**
-   * Attempts before a message is dead-lettered, including the first. With 1, the handler runs at most once, even after
-   * a stop or during an outage. Inbox only.
+   * Attempts before a message is dead-lettered, including the first. The limit also holds during an outage. With 1,
+   * the handler runs at most once, even after a stop. Inbox only.
    * @defaultValue the processor's
    */
   readonly maxAttempts?: number
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions
   /**
-   * During an outage of a dependency, the processor's `timeoutBudget` limits how many messages become dead letters,
-   * and retries the rest beyond `maxAttempts`. Set `false` to turn that off for this handler, so that `maxAttempts` is
-   * a strict limit. Inbox only.
-   * @defaultValue the processor's
+   * The errors that a retry cannot change, as in `{ CardDeclined, paid: (error) => … }`. Each entry is a class, or a function that
+   * tests the error. A matching error makes a dead letter at once, with its key as the code. The entries add to the processor's.
+   * @defaultValue none
    */
-  readonly timeoutBudget?: false
+  readonly finalErrors?: NamedErrors
   /** Milliseconds until an attempt's signal is aborted. Inbox only. @defaultValue the processor's `executionBudgetMs` */
   readonly timeoutMs?: number
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */

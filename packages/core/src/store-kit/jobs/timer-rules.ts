@@ -1,7 +1,7 @@
 /* The decisions about timers that every store makes in the same way. Times are milliseconds since the epoch. */
 import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
-import type { TimerCall, TimerSeries, UnstartedRow } from '../../ports/timer-store.ts'
+import type { FireOptions, TimerCall, TimerSeries, UnstartedRow } from '../../ports/timer-store.ts'
 
 /** The members of a timer that decide when it fires. */
 export interface TimerTimes {
@@ -78,8 +78,10 @@ export function isOutdatedCall(
 export function mergeTick(
   rows: readonly NewMessage[],
   unstarted: readonly UnstartedRow[],
+  onMerge: FireOptions['onMerge'],
 ): { readonly rows: readonly NewMessage[]; readonly rowIds: string[] } {
   const waiting = new Map(unstarted.map(({ group, id }) => [group, id]))
+  for (const row of rows) if (waiting.has(row.group ?? defaultGroup)) onMerge?.(row)
   return {
     rows: rows.filter(({ group = defaultGroup }) => !waiting.has(group)),
     rowIds: rows.map(({ id, group = defaultGroup }) => waiting.get(group) ?? id),

@@ -21,3 +21,6 @@ export function isTimerOrderingKey(orderingKey: string): boolean {
  * also ends this one. Such timers have no order: each contract and priority gets its own share of a firing.
  */
 export const uniqueSendPrefix = 'uniqueKey:'
+
+/** On a tick with `overlap: 'skip'`: the time of the next tick, which is omitted unless this one has ended. */
+export const nextTickHeader = 'next-scheduled-at'

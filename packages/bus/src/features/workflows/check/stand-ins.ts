@@ -93,7 +93,7 @@ export function contextOf<TTransaction>(
     completeIn: refuse,
   }
   const host: StepHost = {
-    attempts: { timeoutMs: Infinity, decide: refuse, succeeded: ignore, setTimed: ignore, restart: ignore },
+    attempts: { timeoutMs: Infinity, finalErrors: {}, decide: refuse, setTimed: ignore, restart: ignore },
     acceptsSteps: true,
     hasBegun: true,
     payload: {

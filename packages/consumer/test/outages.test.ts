@@ -1,0 +1,82 @@
+import { describe, expect, it } from '@jest/globals'
+import { defineHandler, type RetryProfile } from '@litebus/core'
+import { bench, orderPlaced } from './arrange.ts'
+
+const hour = 3_600_000
+const dead = { deadLetterDestination: 'orders.dead' }
+const failWith = (status: number): never => {
+  throw Object.assign(new Error('failed'), { status })
+}
+
+describe.each<RetryProfile>([
+  { mode: 'inline' },
+  { mode: 'retryDestination', retryDestination: 'orders', ordering: 'allowReorder' },
+])('a consumer with the mode $mode', (profile) => {
+  it('waits out an outage of an hour', async () => {
+    const { clock, consumer, order, waiting, logged } = bench()
+    let isDown = true
+    await using subject = consumer(() => (isDown ? failWith(503) : undefined), {
+      retry: { ...profile, ...dead },
+    })
+    order('a', 'b', 'c')
+    await subject.start()
+    await clock.advance(hour)
+    isDown = false
+    await clock.advance(hour)
+    expect([subject.counts().acked, waiting('orders.dead').length]).toEqual([3, 0])
+    expect(logged.some(({ message }) => message.includes('waiting out an outage'))).toBe(true)
+  })
+
+  it.each([
+    [503, {}, 30],
+    [500, {}, 10],
+    [503, { maxAttempts: 3 }, 3],
+    [503, { maxAttempts: 12 }, 12],
+  ])('gives up on a lasting %i with %j after %i attempts', async (status, written, attempts) => {
+    const { clock, consumer, order, waiting, seen } = bench()
+    await using subject = consumer(() => failWith(status), { retry: { ...profile, ...written, ...dead } })
+    order('a')
+    await subject.start()
+    await clock.advance(30 * hour)
+    expect([seen.length, waiting('orders.dead').length]).toEqual([attempts, 1])
+  })
+})
+
+it.each<[RetryProfile, number, number]>([
+  [{}, 503, 10],
+  [{}, 500, 1],
+  [{ mode: 'none' }, 503, 1],
+  [{ maxAttempts: 1 }, 503, 1],
+])(
+  'a consumer with the profile %j gives a %i %i attempts, and goes on',
+  async (profile, status, attempts) => {
+    const { clock, consumer, order, waiting, seen } = bench()
+    await using subject = consumer(({ id }) => (id === 'good' ? undefined : failWith(status)), {
+      retry: { ...profile, ...dead },
+    })
+    order('bad', 'good')
+    await subject.start()
+    await clock.advance(hour / 6)
+    expect([seen.length, waiting('orders.dead').length, subject.counts().acked]).toEqual([attempts + 1, 1, 1])
+  },
+)
+
+it('a consumer does not retry the final errors of its handler, even if they look like an outage', async () => {
+  const { clock, consumer, order, waiting } = bench()
+  let runs = 0
+  const handlers = [
+    defineHandler({
+      contract: orderPlaced,
+      finalErrors: { gone: (error) => (error as { status: number }).status === 503 },
+      handle: () => (runs++, failWith(503)),
+    }),
+  ]
+  await using subject = consumer(() => undefined, { handlers, retry: { mode: 'inline', ...dead } })
+  order('a')
+  await subject.start()
+  await clock.advance(hour)
+  expect([runs, JSON.stringify(waiting('orders.dead').map(({ headers }) => headers))]).toEqual([
+    1,
+    expect.stringContaining('"GONE"'),
+  ])
+})
