@@ -15,7 +15,7 @@ jobs:
     env:
       LITEBUS_TEST_RABBITMQ: '' # Ubuntu's RabbitMQ 3. The checks run on 4.
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The compatibility tests take released code from the history.
           persist-credentials: false

@@ -27,7 +27,7 @@ jobs:
       contents: write # Tags.
       id-token: write # Trusted publishing and provenance.
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/setup
