@@ -1,7 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { Readable } from 'node:stream'
-import type { JobEvent, MessageBus } from '@litebus/bus'
-import { isLiteBusError } from '@litebus/core'
+import { serveJobEvents, type MessageBus } from '@litebus/bus'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import fastify, { type FastifyInstance } from 'fastify'
 import { report } from './report.ts'
@@ -16,25 +14,8 @@ export function createReportApp(bus: MessageBus<PostgresTransaction>): FastifyIn
   )
   app.post('/reports', () => bus.send(report, undefined, { tenantId }))
   app.get('/reports', () => bus.listJobs(report, { tenantId, limit: 10 }))
-  app.get<{ Params: { id: string } }>('/reports/:id/events', ({ params, headers }, reply) => {
-    const closed = new AbortController()
-    reply.raw.on('close', () => {
-      closed.abort()
-    })
-    try {
-      const job = bus.jobOf(report, { id: params.id, tenantId })
-      const events = job.watch({ after: headers['last-event-id']?.toString(), signal: closed.signal })
-      // An idle connection would delay the stop of the server.
-      reply.header('connection', 'close')
-      return reply.type('text/event-stream').send(Readable.from(asServerSentEvents(events)))
-    } catch (error) {
-      if (!isLiteBusError(error, 'ARGUMENT_INVALID')) throw error
-      return reply.code(400).send({ error: error.message })
-    }
-  })
+  app.get<{ Params: { id: string } }>('/reports/:id/events', ({ params, raw }, reply) =>
+    serveJobEvents(bus.jobOf(report, { id: params.id, tenantId }), raw, reply.hijack().raw),
+  )
   return app
-}
-
-async function* asServerSentEvents(events: AsyncIterable<JobEvent<unknown>>): AsyncIterable<string> {
-  for await (const event of events) yield `id: ${event.id}\ndata: ${JSON.stringify(event)}\n\n`
 }

@@ -304,20 +304,58 @@ describe(`the output of jobs in the tables of ${databaseKind}`, () => {
 })
 
 describe('watch and reportOutput', () => {
-  it.each([
-    ['a value without a form in JSON', new Response(), 'an instance of Response'],
-    ['a large value', 'x'.repeat(65_536), 'more than 65536 bytes'],
-    ['too much output', 'x'.repeat(65_000), 'at most 16777216 bytes'],
-  ])('make %s a final failure, in a job and in a step', async (_, value, text) => {
-    const flood = ({ reportOutput }: Pick<MessageBusContext, 'reportOutput'>): never => {
-      for (;;) reportOutput(value)
+  /** The output events of a job and of a step that do the same work. */
+  async function outputsOf(work: (context: Pick<MessageBusContext, 'reportOutput'>) => void) {
+    const workflow = defineWorkflow({
+      contract: part,
+      handle: (_n, { step }) => step('work', work).then(() => 'done'),
+    })
+    const warn = jest.fn()
+    const logger = { ...silentLogger, warn }
+    await using bus = await createTestBus({ handlers: [writing(work), workflow], logger })
+    const outputs = []
+    for (const job of [write, part]) {
+      const { id } = await bus.send(job, 0)
+      await bus.runUntilIdle()
+      const events = await Array.fromAsync(bus.jobOf(job, id).watch())
+      expect(events.at(-1)).toMatchObject(succeeded)
+      outputs.push(events.flatMap((one) => (one.type !== 'output' ? [] : one.hasGap ? 'gap' : one.values)))
     }
-    const workflow = defineWorkflow({ contract: part, handle: (_n, { step }) => step('flood', flood) })
-    await using bus = await createTestBus({ handlers: [writing(flood), workflow], logger: silentLogger })
-    await Promise.all([bus.send(write, 0), bus.send(part, 0)])
-    await bus.runUntilIdle()
-    const letter = { code: 'OUTPUT_INVALID', error: expect.stringContaining(text), attempts: 1 }
-    expect(await bus.deadLetters()).toMatchObject([letter, letter])
+    expect(outputs[0]).toEqual(outputs[1])
+    return { values: outputs[0] ?? [], warnings: JSON.stringify(warn.mock.calls) }
+  }
+  const circular = { self: {} }
+  circular.self = circular
+
+  it.each([
+    ['contains itself', circular, 'no form in JSON'],
+    ['is a function', () => undefined, 'no form in JSON'],
+    ['is too large', 'x'.repeat(4 * 2 ** 20), 'more than 4194304 bytes'],
+  ])('skip a value that %s, and tell the reader of the gap', async (_, value, reason) => {
+    const { values, warnings } = await outputsOf(({ reportOutput }) => {
+      for (const one of ['before', value, value, 'after']) reportOutput(one)
+    })
+    expect(values).toEqual(['before', 'gap', 'after'])
+    expect(warnings).toContain(reason)
+  })
+
+  it('skip what exceeds the limit of the whole job', async () => {
+    const { values } = await outputsOf(({ reportOutput }) => {
+      for (let count = 0; count < 7; count++) reportOutput('x'.repeat(3 * 2 ** 20))
+    })
+    expect(values.map((one) => String(one).length)).toEqual([...Array.from({ length: 5 }, () => 3 * 2 ** 20), 3])
+  })
+
+  it('decode bytes, also a character that is split between chunks, and convert other values to JSON', async () => {
+    const bytes = Buffer.from('19 €')
+    const { values } = await outputsOf(({ reportOutput }) => {
+      reportOutput(bytes.subarray(0, 4))
+      reportOutput(Uint8Array.from(bytes.subarray(4)).buffer)
+      reportOutput({ id: 2n ** 63n, at: new Date(0), ratio: NaN })
+      reportOutput(bytes.subarray(3, 4))
+    })
+    const row = { id: '9223372036854775808', at: '1970-01-01T00:00:00.000Z', ratio: null }
+    expect(values).toEqual(['19 ', '€', row, '\uFFFD'])
   })
 
   it('refuse a message that is no job, a malformed position and a transaction', async () => {

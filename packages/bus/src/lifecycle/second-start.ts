@@ -18,7 +18,7 @@ export function warnOfSecondStart(
   stopping.addEventListener('abort', () => running.delete(own.id))
   if (peers.some((peer) => running.has(peer.id) && competes(own, peer)))
     logger.warn(
-      'this process has started the service twice, so after a hot reload old handlers keep taking messages: keep the bus on globalThis, and stop it before you start the next',
+      'this process has started the service twice, so after a hot reload old handlers keep taking messages: keep the bus on globalThis, and call its stop() when you start the next',
       { service: own.service },
     )
 }

@@ -38,13 +38,13 @@ export interface TenantJobId {
 /**
  * What `watch` yields. Pass the last `id` as `after` to continue. `step` is empty in a plain job.
  *
- * - `output`: further values of `reportOutput`.
+ * - `output`: further values of `reportOutput`. With `hasGap`, it has none, and stands for values that could not be stored.
  * - `reset`: the step runs again, so discard its values.
  * - `children`: the ids of the child jobs of a step, each of which has its own output.
  * - `status`: the new status. Any state but `waiting` and `running` is the last event. With `stopped`, the job continues.
  */
 export type JobEvent<TResult> = { readonly id: string } & (
-  | { readonly type: 'output'; readonly step: string; readonly values: unknown[] }
+  | { readonly type: 'output'; readonly step: string; readonly values: unknown[]; readonly hasGap?: true }
   | { readonly type: 'reset'; readonly step: string }
   | { readonly type: 'children'; readonly step: string; readonly ids: string[] }
   | { readonly type: 'status'; readonly status: JobStatus<TResult> | { readonly state: 'stopped' } }

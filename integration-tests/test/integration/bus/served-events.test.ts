@@ -1,0 +1,132 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { describe, expect, it, jest } from '@jest/globals'
+import { createBus, serveJobEvents, type Job, type JobEvent } from '@litebus/bus'
+import { defineHandler, defineJob, silentLogger } from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+
+const write = defineJob<null, bigint>({ name: 'write', version: 1 })
+type Watchable = Pick<Job<unknown>, 'watch'>
+
+/** Each way to serve a job. `served` settles as the call for Node's server does. */
+const servers = {
+  'the Fetch API': (job: Watchable) =>
+    Promise.resolve({
+      get: (init: RequestInit = {}) => Promise.resolve(serveJobEvents(job, new Request('http://app/', init))),
+      served: () => Promise.resolve(),
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    }),
+  async "Node's server"(job: Watchable) {
+    const calls: Promise<void>[] = []
+    const server = createServer((request, response) => {
+      calls.push(serveJobEvents(job, request, response))
+      calls.at(-1)?.catch(() => undefined)
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return {
+      get: (init: RequestInit = {}) =>
+        fetch(`http://127.0.0.1:${String((server.address() as AddressInfo).port)}/`, init),
+      served: () => Promise.all(calls),
+      [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
+    }
+  },
+}
+
+const eventsIn = (text: string) =>
+  [...text.matchAll(/^id: (\d+)\ndata: (.*)\n\n/gmu)].map(([, , data = '']) => JSON.parse(data) as unknown)
+
+async function readUntil(response: Response, word: string) {
+  const reader = (response.body as ReadableStream<Uint8Array>).getReader()
+  for (let text = ''; !text.includes(word); ) text += Buffer.from((await reader.read()).value ?? word).toString()
+  return reader
+}
+
+describe.each(Object.entries(servers))('the events of a job through %s', (_, serve) => {
+  async function open() {
+    const scope = new AsyncDisposableStack()
+    const finish = Promise.withResolvers<undefined>()
+    const handler = defineHandler({
+      contract: write,
+      async handle(_message, { reportOutput }) {
+        reportOutput('first')
+        await finish.promise
+        reportOutput('second')
+        return 2n ** 63n
+      },
+    })
+    const bus = scope.use(createBus({ storage: memoryStorage(), handlers: [handler], logger: silentLogger }))
+    scope.defer(() => {
+      finish.resolve(undefined)
+    })
+    await bus.start()
+    const job = bus.jobOf(write, (await bus.send(write, null)).id)
+    return Object.assign(scope, { finish: () => {
+        finish.resolve(undefined)
+      }, server: scope.use(await serve(job)) })
+  }
+
+  it('arrive while it runs, with headers that keep proxies from holding them, and resume after the last id', async () => {
+    await using service = await open()
+    const response = await service.server.get()
+    expect(Object.fromEntries(response.headers)).toMatchObject({
+      'content-type': 'text/event-stream',
+      'cache-control': 'no-cache, no-transform',
+      'x-accel-buffering': 'no',
+    })
+    await (await readUntil(response, 'first')).cancel()
+    await service.server.served()
+
+    service.finish()
+    const resumed = await service.server.get({ headers: { 'last-event-id': '1' } })
+    expect(eventsIn(await resumed.text()).slice(-2)).toEqual([
+      { id: '2', type: 'output', step: '', values: ['second'] },
+      { id: '2', type: 'status', status: { state: 'succeeded', result: '9223372036854775808' } },
+    ])
+  })
+
+  it('are refused for a Last-Event-ID that is no id', async () => {
+    await using service = await open()
+    const response = await service.server.get({ headers: { 'last-event-id': 'latest' } })
+    expect([response.status, await response.text()]).toEqual([400, expect.stringContaining('Last-Event-ID')])
+  })
+
+  it('are read no faster than the client reads them, and no longer once it has left', async () => {
+    let [read, hasEnded] = [0, false]
+    const ended = Promise.withResolvers<undefined>()
+    const values = ['x'.repeat(2 ** 20)]
+    async function* watch(): AsyncIterable<JobEvent<unknown>> {
+      try {
+        while (read < 1000) yield await Promise.resolve({ id: String(++read), type: 'output', step: '', values } as const)
+      } finally {
+        hasEnded = true
+        ended.resolve(undefined)
+      }
+    }
+    await using server = await serve({ watch })
+    const reader = await readUntil(await server.get(), 'id: 2\n')
+    expect(hasEnded).toBe(false)
+    await reader.cancel()
+    await Promise.all([ended.promise, server.served()])
+    expect(read).toBeLessThan(50)
+  })
+
+  it('end with an error if they cannot be read', async () => {
+    const watch = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('no key')) }) })
+    await using server = await serve({ watch })
+    await expect(server.get().then((response) => response.text())).rejects.toThrow()
+  })
+})
+
+it('a quiet job gets a comment every 15 seconds', async () => {
+  using _ = { [Symbol.dispose]: () => jest.useRealTimers() }
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] })
+  const watch = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }) })
+  const { body } = serveJobEvents({ watch }, new Request('http://app/'))
+  const reader = (body as ReadableStream<Uint8Array>).getReader()
+  for (let round = 0; round < 2; round++) {
+    const reading = reader.read()
+    await jest.advanceTimersByTimeAsync(15_000)
+    expect(Buffer.from((await reading).value ?? '').toString()).toBe(':\n\n')
+  }
+})
