@@ -68,6 +68,7 @@ export async function createForeignTopic(
           storage: postgresStorage({ connection: database.url }),
           transport: transport(client, options),
           source: topic,
+          ingress: { trustTenant: true },
           handlers: [defineHandler({ contract: paid, handle: (id) => void handled.push(id) })],
         }),
       ),

@@ -92,6 +92,7 @@ describe('a bus', () => {
       transport: memoryTransport({ broker: memoryBroker({ queues: [{ name: orderPlaced.name }] }) }),
       sends: [orderPlaced],
       source: orderPlaced.name,
+      ingress: { trustTenant: true },
       handlers: [handler],
       maxMessageBytes: 6_000_000,
       logger,
@@ -116,7 +117,14 @@ describe('a bus', () => {
     })
     const storage = memoryStorage()
     const transport = memoryTransport({ broker })
-    const billing = createBus({ storage, transport, source: 'billing', handlers: [handler], logger })
+    const billing = createBus({
+      storage,
+      transport,
+      source: 'billing',
+      ingress: { trustTenant: true },
+      handlers: [handler],
+      logger,
+    })
     await Promise.all([shop.start(), billing.start()])
     await expect(shop.send(orderPlaced, { id: '7' })).rejects.toThrow('requireTransaction')
     await orders.transaction(async (transaction) => {

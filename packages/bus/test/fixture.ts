@@ -73,6 +73,9 @@ export function fixture(queue: Partial<MemoryQueueOptions> = {}) {
         logger: { ...silentLogger, warn: log, error: log },
         telemetry: { ...noTelemetry, count: ({ name }) => void counted.push(name) },
         ...options,
+        ...((options.source ?? names[0]) !== undefined && {
+          ingress: { trustTenant: true, ...options.ingress },
+        }),
       })
       buses.push(bus)
       await bus.start()

@@ -81,6 +81,7 @@ it('while the broker is down, runOnce holds a timer until it is a minute late', 
     storage: f.storage.another(),
     transport: { ...memoryTransport({ broker: f.broker }), consumer: { subscribe: down } },
     source: 'billing',
+    ingress: { trustTenant: true },
     handlers: [
       defineHandler({ contract: contractNamed('timeout'), handle: () => void f.handled.push('timeout') }),
     ],

@@ -16,6 +16,7 @@ function arrange() {
     storage: { ...memoryStorage(), schema: { migrate } },
     transport: { ...memoryTransport({ broker: memoryBroker({ queues: [{ name: 'jobs' }] }) }), close },
     source: 'jobs',
+    ingress: { trustTenant: true },
     handlers: [defineHandler({ contract: job, handle })],
     logger: silentLogger,
   })

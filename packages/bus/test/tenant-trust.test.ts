@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
+import { createBus } from '../src/index.ts'
 import { fixture, headersOf } from './fixture.ts'
 
 const invoice = defineContract<number>({ name: 'invoice', version: 1 })
@@ -17,19 +19,19 @@ function arrange() {
   return Object.assign(world, { tenants, billing })
 }
 
-it('keeps a message with a tenant from a named source as a dead letter, until trustTenant is set', async () => {
+it('asks at the start whether to trust the tenants of a named source', () => {
+  const { storage, broker } = fixture()
+  const handlers = [defineHandler({ contract: invoice, handle: () => undefined })]
+  const create = (ingress: object) => () =>
+    createBus({ storage, transport: memoryTransport({ broker }), source: 'billing', handlers, ingress })
+  expect(create({})).toThrow(/expected ingress.trustTenant for the source billing.*true.*false/u)
+  expect(create({ trustApplicationHeaders: true })).not.toThrow()
+})
+
+it('keeps the tenant of a named source on request', async () => {
   await using world = arrange()
-  const undecided = await world.billing()
+  await world.billing({ trustTenant: true })
   await world.deliver('7', ofAcme)
-  const { records } = await undecided.storage.inbox.query({ states: ['parked'] })
-  expect([world.tenants, records[0]?.failures.at(-1)?.text]).toEqual([
-    [],
-    expect.stringContaining('trustTenant: true'),
-  ])
-  await world.stop(undecided)
-  const { storage } = await world.billing({ trustTenant: true })
-  await storage.inbox.requeue({ ids: records.map(({ message }) => message.id) })
-  await world.clock.advance(5000)
   expect(world.tenants).toEqual(['acme'])
 })
 

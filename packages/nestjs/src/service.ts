@@ -41,6 +41,8 @@ export class MessageBusService<TTransaction = unknown> extends LiteBusService<TT
   /** Creates or replaces a timer that repeats. */
   readonly scheduleRecurring: MessageBus<TTransaction>['scheduleRecurring'] = (...args) =>
     this.unwrap().scheduleRecurring(...args)
+  /** Stores a signal for the workflow of a job. */
+  readonly sendSignal: MessageBus<TTransaction>['sendSignal'] = (...args) => this.unwrap().sendSignal(...args)
   /** Does all due work once, in a module with `autoStart: false`. */
   readonly runOnce: MessageBus<TTransaction>['runOnce'] = (...args) => this.unwrap().runOnce(...args)
   /** Lists the jobs of a tenant. */

@@ -53,7 +53,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
             },
           }),
         ],
-        ingress: { retryPollIntervalMs: 200 },
+        ingress: { trustTenant: true, retryPollIntervalMs: 200 },
         sends: [orderPlaced],
         routing: { resolve: () => ({ destination: 'billing' }) },
         logger,
@@ -117,7 +117,7 @@ await describeWithServices('a service at its start', ['postgres', 'rabbitmq'], (
           : partsOf(vhost.url, wire.through(database.url))),
         source: 'billing',
         handlers: [defineHandler({ contract: orderPlaced, handle: handled.resolve })],
-        ingress: { retryPollIntervalMs: 200 },
+        ingress: { trustTenant: true, retryPollIntervalMs: 200 },
       })
       await bus.start()
       await eventually(

@@ -27,6 +27,7 @@ await describeWithServices('the bus', ['postgres', 'rabbitmq'], ({ postgres, rab
       storage: postgresStorage({ pool, schema: 'billing' }),
       transport: transport(),
       source: 'billing',
+      ingress: { trustTenant: true },
       handlers: [issueInvoice],
       logger: silentLogger,
     })

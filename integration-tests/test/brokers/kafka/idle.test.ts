@@ -27,6 +27,7 @@ await describeWithServices('KafkaJS', ['kafka'], ({ kafka }) => {
         storage: memoryStorage(),
         transport: kafkaTransport({ ...connection, groupId: topic, logger }),
         source: topic,
+        ingress: { trustTenant: true },
         handlers: [defineHandler({ contract, handle: handled.resolve })],
         logger,
       })

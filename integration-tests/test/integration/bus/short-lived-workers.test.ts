@@ -123,7 +123,13 @@ describe.each(storageKinds)('in %s', (kind) => {
     await using service = await openService()
     const seen: number[] = []
     const transport = memoryTransport({ broker: memoryBroker({ queues: [{ name: 'job' }] }) })
-    const bus = service.bus({ handlers: [recorder(seen)], transport, source: 'job', sends: [job] })
+    const bus = service.bus({
+      handlers: [recorder(seen)],
+      transport,
+      source: 'job',
+      ingress: { trustTenant: true },
+      sends: [job],
+    })
     for (const n of [1, 2]) {
       await bus.send(job, n)
       expect(await Promise.all([bus.runOnce(), bus.runOnce()])).toEqual(

@@ -115,7 +115,11 @@ describe('litebus contracts', () => {
     ['an unhandled command', [sender(command), billing(v1)], /^conflict: It has no handler/],
     ['a receiver without a queue', [sender(command), billing(plain)], /^conflict.*names this receiver/],
     ['an unknown receiver', [sender(command)], /^conflict.*Pass the file of billing/],
-    ['a routed message', [sender(plain), billing({ ...plain, schema: cents }, { source: 'q' })], /^conflict/],
+    [
+      'a routed message',
+      [sender(plain), billing({ ...plain, schema: cents }, { source: 'q', ingress: { trustTenant: true } })],
+      /^conflict/,
+    ],
     [
       'jobs of one name',
       [billing(job), documentOf('mail', { handlers: [handlerOf({ ...job, version: 2 })] })],

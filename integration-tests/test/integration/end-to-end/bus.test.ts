@@ -39,6 +39,7 @@ await describeWithServices('two buses with default options', ['postgres'], ({ po
       storage: postgresStorage({ pool: billingPool }),
       transport: memoryTransport({ broker }),
       source: 'billing',
+      ingress: { trustTenant: true },
       handlers: [issueInvoice],
     })
     await Promise.all([orders.start(), billing.start()])

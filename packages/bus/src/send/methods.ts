@@ -8,17 +8,12 @@ import {
   type SendMessage,
   type SendOptions,
   type SendReceipt,
+  type SignalOutcome,
 } from '@litebus/core'
 import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from './batch.ts'
 import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
 import type { Send } from './send.ts'
-
-/**
- * The key of the method that `sendSignal` calls on a bus or context. The method is internal. A symbol keeps it out of
- * the public bus and context types, so applications that implement those types need not provide it.
- */
-export const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
 
 /**
  * The methods that write timers. A call from a handler has the handler's context as `from` in its options.
@@ -38,7 +33,10 @@ interface SenderParts<TTransaction> {
    * The bus uses the record to decide which transactions have to take turns at writing timers.
    */
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
-  readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>
+  readonly sendSignal: (
+    from: HandlerContext<TTransaction> | undefined,
+    ...given: Parameters<MessageSender<TTransaction>['sendSignal']>
+  ) => Promise<SignalOutcome>
   readonly clock: Clock
 }
 
@@ -94,7 +92,7 @@ export function createSenders<TTransaction>({
     if (from !== undefined) noteShared?.(from)
     const single = { send: method('send', from), publish: method('publish', from) }
     const own = <T>(options: T): T => (from === undefined ? options : { from, ...options })
-    const methods: MessageSender<TTransaction> = {
+    return {
       ...single,
       sendBatch: (contract, entries, options) => toCaller(sendAll(single.send, contract, entries, options)),
       publishBatch: (contract, entries, options) =>
@@ -104,8 +102,8 @@ export function createSenders<TTransaction>({
       scheduleRecurring: (contract, message, options) =>
         toCaller(timers.scheduleRecurring<unknown>(contract, message, own({ ...options }))),
       cancel: (contract, options) => toCaller(timers.cancel(contract, own(options))),
+      sendSignal: (signal, payload, options) => toCaller(sendSignal(from, signal, payload, options)),
     }
-    return Object.assign(methods, { [signalKey]: sendSignal.bind(undefined, from) })
   }
   return {
     methodsOf,

@@ -276,7 +276,11 @@ describe('a subscriber', () => {
         if (refusals-- > 0) throw new TopologyMismatchError('no permission yet')
       },
     }))
-    const billing = await world.subscriber('billing', { transport, source: 'late' })
+    const billing = await world.subscriber('billing', {
+      transport,
+      source: 'late',
+      ingress: { trustTenant: true },
+    })
     world.broker.faults.setReachable(true)
     await world.clock.advance(60_000)
     expect(await billing.health()).toMatchObject({ status: 'down' })

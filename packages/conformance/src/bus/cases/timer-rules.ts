@@ -114,8 +114,11 @@ export const timerRuleCases: readonly BusCase[] = [
     async run(fixture) {
       const { timers, inbox } = fixture.storage
       await timers.set(aTimer({ series }))
-      for (let tick = 0; tick < 3; tick += 1) await timers.fire(unchanged, ticking)
-      const ids = (await leaseAll(inbox)).map(({ message }) => String(message.timerId))
+      const ids: string[] = []
+      for (let tick = 0; tick < 3; tick += 1) {
+        await timers.fire(unchanged, ticking)
+        ids.push(String(only(await leaseAll(inbox)).message.timerId))
+      }
       await inbox.startTimers(ids.slice(0, 1))
       deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
       deepStrictEqual(new Set(await inbox.startTimers(ids)), new Set([ids[1], ids[2]]))

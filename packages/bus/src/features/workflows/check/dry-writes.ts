@@ -14,7 +14,6 @@ import { processWide } from '@litebus/core/adapter'
 import { uuidV7 } from '@litebus/core/internal'
 import { ambientTransactions } from '@litebus/processing/internal'
 import type { MessageBus } from '../../../bus-types.ts'
-import { signalKey } from '../../../send/methods.ts'
 import { CallPromise } from '../calls/call.ts'
 
 /** Tells a dry run how its function depends on writes. */
@@ -81,7 +80,7 @@ const receipts = (entries: unknown): object[] =>
 
 /** For each send method, the position of its options among the arguments, and its made-up result. */
 const sendMethods: Readonly<
-  Record<keyof MessageSender<unknown> | typeof signalKey, readonly [number, (second: unknown) => unknown]>
+  Record<keyof MessageSender<unknown>, readonly [number, (second: unknown) => unknown]>
 > = {
   send: [2, () => receipt('sent')],
   publish: [2, () => receipt('sent')],
@@ -90,7 +89,7 @@ const sendMethods: Readonly<
   schedule: [2, () => receipt('scheduled')],
   scheduleRecurring: [2, () => receipt('scheduled')],
   cancel: [1, () => guess('cancelled')],
-  [signalKey]: [2, () => guess('sent')],
+  sendSignal: [2, () => guess('sent')],
 }
 
 type Method = (...given: unknown[]) => unknown
