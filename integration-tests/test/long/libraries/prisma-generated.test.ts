@@ -22,12 +22,56 @@ const files = {
     }
     model Order {
       id String @id
+    }
+    model Invoice {
+      id    BigInt   @id
+      total Decimal
+      dueAt DateTime
+      scan  Bytes
     }`,
   'tsconfig.json': JSON.stringify({
     extends: here('../../../../tsconfig.test.json'),
     compilerOptions: { typeRoots: [here('../../../../node_modules/@types')] },
-    include: ['main.ts'],
+    include: ['main.ts', 'billing.ts'],
   }),
+  'billing.ts': `
+    import { createBus, defineWorkflow } from '@litebus/bus'
+    import { defineHandler, defineJob, registerClass, silentLogger as logger } from '@litebus/core'
+    import { prismaStorage } from '@litebus/storage-postgres/prisma'
+    import { postgresStorage } from '@litebus/storage-postgres'
+    import { PrismaPg } from '@prisma/adapter-pg'
+    import { z } from 'zod'
+    import { Prisma, PrismaClient, type Invoice } from './generated/client.ts'
+
+    registerClass('Decimal', Prisma.Decimal)
+
+    const connection = process.argv[2] ?? ''
+    const prisma = new PrismaClient({ adapter: new PrismaPg({ connectionString: connection }) })
+    await prisma.$executeRaw\`create table "Invoice" (id bigint primary key, total numeric, "dueAt" timestamp(3), scan bytea)\`
+    const schema = z.object({ id: z.bigint(), total: z.instanceof(Prisma.Decimal), dueAt: z.date() })
+    const remind = defineJob({ name: 'remind', version: 1, schema, result: schema })
+    const bill = defineJob<bigint, Invoice>({ name: 'bill', version: 1 })
+    const workflow = defineWorkflow({
+      contract: bill,
+      transaction: (work) => prisma.$transaction(work),
+      async handle(id, { step, transactionalStep, run, sleep }) {
+        const data = { id, total: '0.1', dueAt: new Date(0), scan: new Uint8Array([7]) }
+        await transactionalStep('create', ({ transaction }) => (transaction as Prisma.TransactionClient).invoice.create({ data }))
+        const invoice = await step('read', () => prisma.$extends({}).invoice.findUniqueOrThrow({ where: { id } }))
+        const { result } = await run('remind', remind, invoice)
+        await sleep('replay', 1)
+        return { ...invoice, total: result.total.plus(invoice.total) }
+      },
+    })
+    const handlers = [workflow, defineHandler({ contract: remind, handle: (one) => ({ ...one, total: one.total.times(2) }) })]
+    const bus = createBus({ service: 'billing', storage: prismaStorage(postgresStorage({ connection, schema: 'billing', logger })), handlers, logger })
+    await bus.start()
+    const outcome = await bus.jobOf(bill, (await bus.send(bill, 2n ** 62n)).id).wait({ timeoutMs: 60_000 })
+    if (outcome.state !== 'succeeded') throw new Error(JSON.stringify(outcome))
+    const { id, total, dueAt, scan } = outcome.result
+    console.log(JSON.stringify([String(id + 1n), total.toFixed(20), dueAt.getTime(), scan[0]]))
+    await bus.stop()
+    await prisma.$disconnect()`,
   'main.ts': `
     import { defineContract } from '@litebus/core'
     import { createOutbox } from '@litebus/outbox'
@@ -75,7 +119,7 @@ const files = {
 }
 
 await describeWithServices('a client that prisma generate wrote', ['postgres'], ({ postgres }) => {
-  it('has transactions that compile with the stores of Prisma alone, and commit with their messages', async () => {
+  it('has transactions that compile with the stores of Prisma alone and commit with their messages, and rows that keep their types', async () => {
     await using home = await createOwnedHome('litebus-prisma-')
     await using database = await postgres.createDatabase()
     const cwd = join(home.path, 'project')
@@ -92,5 +136,7 @@ await describeWithServices('a client that prisma generate wrote', ['postgres'], 
     const printed = await node('--conditions=@litebus/source', 'main.ts', database.url)
 
     expect(JSON.parse(printed)).toEqual({ undone: 'undone', orders: 2, messages: 2 })
+    const billed = await node('--conditions=@litebus/source', 'billing.ts', database.url)
+    expect(JSON.parse(billed)).toEqual(['4611686018427387905', '0.30000000000000000000', 0, 7])
   }, 400_000)
 })

@@ -1,0 +1,22 @@
+import { expect, test } from '@jest/globals'
+import { jsonSerializer } from '@litebus/core'
+import { anatomyOf, typedValues } from '../../../support/payloads/typed-values.ts'
+import { fc, runsOf } from '../../../support/random/fast-check.ts'
+
+test('the default serializer reads each value as it was', () => {
+  fc.assert(
+    fc.property(typedValues, (value) => {
+      expect(anatomyOf(jsonSerializer.deserialize(jsonSerializer.serialize(value)))).toEqual(anatomyOf(value))
+    }),
+    { numRuns: runsOf(20_000) },
+  )
+})
+
+test('a value of plain JSON has the bytes of JSON.stringify', () => {
+  fc.assert(
+    fc.property(fc.jsonValue(), (value) => {
+      expect(Buffer.from(jsonSerializer.serialize(value)).toString()).toBe(JSON.stringify(value))
+    }),
+    { numRuns: runsOf(5000) },
+  )
+})
