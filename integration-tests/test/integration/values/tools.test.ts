@@ -110,7 +110,7 @@ describe.each(cases)('type notes in %s, %s', (kind, _, options) => {
     const { bus } = service
     const message = { id: crypto.randomUUID(), contractName: 'bill', contractVersion: 1 }
     await bus.storage.inbox.append([{ ...message, body: Buffer.from(malformed) }])
-    await bus.advance(hour)
+    await bus.runUntilIdle()
     expect(await bus.deadLetters()).toMatchObject([
       { code: 'PAYLOAD_INVALID', attempts: 1, error: expect.stringContaining(place) },
     ])
