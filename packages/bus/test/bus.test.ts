@@ -85,6 +85,13 @@ describe('a bus', () => {
     expect(stopped).toBe(true)
   })
 
+  it('says what replaces strictPayloads', () => {
+    const options = { storage: memoryStorage(), sends: [orderPlaced], strictPayloads: false }
+    expect(() => createBus(options)).toThrow(
+      'which has been removed: delete it, since values keep their types',
+    )
+  })
+
   it('sends and receives bodies as large as maxMessageBytes allows', async () => {
     const { promise, handler } = firstOrder()
     const bus = createBus({

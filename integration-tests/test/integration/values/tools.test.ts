@@ -132,11 +132,18 @@ describe.each(cases)('type notes in %s, %s', (kind, _, options) => {
     await bus.storage.inbox.runRetention({ retentionMs: 0 })
     expect(await bus.storage.inbox.get(id)).toMatchObject({ payload: 'deleted' })
     await compare()
-    // An unkeyed digest would confirm a guessed payload.
+  })
+
+  it('leave no digest of an erased payload', async () => {
+    await using service = await open()
+    const { bus, operations } = service
+    const { id } = await bus.deliver(bill, { n: 1 }, { idempotency: { key: 'k' } })
+    const digest = async () => (await bus.storage.inbox.get(id))?.message.sortedDigest
+    // After retention, an erasure looks only for unkeyed digests, which would confirm a guessed payload.
+    if (!('encryption' in options)) await bus.storage.inbox.runRetention({ retentionMs: 0 })
+    expect(await digest()).toEqual(expect.any(String))
     await operations.erase({ ids: [id] }, by)
-    expect(
-      'encryption' in options || (await bus.storage.inbox.get(id))?.message.sortedDigest === undefined,
-    ).toBe(true)
+    expect(await digest()).toBeUndefined()
   })
 })
 

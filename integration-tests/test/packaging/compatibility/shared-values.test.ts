@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
 import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
+import { forPreviousRelease } from '../../../support/compatibility/upgrade-steps.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
@@ -18,7 +19,10 @@ test.each(['postgres', 'mysql'] as const)(
     await using database = await servers[storage].createDatabase()
     const [old, recent] = await Promise.all(
       Object.entries({ old: released, new: current }).map(async ([RELEASE, project]) => {
-        await project.add({ name: 'service', code: program.replaceAll('postgres', storage) })
+        await project.add({
+          name: 'service',
+          code: forPreviousRelease(program.replaceAll('postgres', storage)),
+        })
         const printed = await project.run('service', { DATABASE_URL: database.url, RELEASE }, 120_000)
         return JSON.parse(printed) as Record<'calls' | 'results' | 'bodies', unknown[]>
       }),

@@ -100,6 +100,12 @@ function ofValibot(v: typeof valibot): Case[] {
       { ...id, n: 1n },
     ],
     ['recursion', hidden(tree), { ...row, children: [row] }, { ...id, children: [id] }],
+    [
+      'a schema that its input chooses',
+      hidden(v.lazy((one) => ('id' in (one as object) ? user : v.any()))),
+      row,
+      id,
+    ],
     ['a pipe from anything', v.pipe(v.unknown(), user), row, id],
     ['a transform of anything', hidden(v.unknown()), row, row],
     ['a default before a transform', v.object({ id: hidden(generated) }), {}, uuid],

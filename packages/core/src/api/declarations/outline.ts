@@ -28,6 +28,8 @@ export interface Outline {
   readonly shape?: Shape | undefined
   /** The nodes that get the same value, such as the options of a union. */
   readonly inner?: readonly object[]
+  /** Chooses such a node by the value, as `v.lazy` does. */
+  readonly innerFor?: (value: unknown) => object
   /** Whether its result may have another shape than its input. */
   readonly converts?: boolean
   /** `all` accepts any members. `unknown` is code that may read any of them. */

@@ -17,7 +17,7 @@ export interface ValibotNode {
   readonly options?: readonly object[]
   readonly literal?: unknown
   readonly default?: unknown
-  readonly getter?: () => object
+  readonly getter?: (input: unknown) => object
 }
 
 const scalars = /^(?:string|number|bigint|boolean|symbol|date|null|undefined|void|never|nan|picklist|enum)$/u
@@ -47,9 +47,7 @@ function withoutFallback(node: ValibotNode): Outline {
   if (type === 'literal') return { literals: [node.literal] }
   if (wrapped !== undefined) return { inner: [wrapped], default: defaultOf(node) }
   if (options !== undefined) return { inner: options }
-  // A getter with a parameter chooses the schema by the input.
-  if (getter !== undefined)
-    return getter.length === 0 && node.async !== true ? { inner: [getter()] } : unknownCode
+  if (getter !== undefined) return node.async === true ? unknownCode : { innerFor: getter }
   const shape = shapeOf(node)
   return shape === undefined ? { reads: 'all' } : { shape }
 }
