@@ -24,7 +24,7 @@ test.each(['postgres', 'mysql'] as const)(
           code: forPreviousRelease(program.replaceAll('postgres', storage)),
         })
         const printed = await project.run('service', { DATABASE_URL: database.url, RELEASE }, 120_000)
-        return JSON.parse(printed) as Record<'calls' | 'results' | 'bodies', unknown[]>
+        return JSON.parse(printed) as Record<'calls' | 'results' | 'bodies' | 'warnings', unknown[]>
       }),
     )
     expect(old?.calls.sort()).toEqual(['charge 0', 'charge 2', 'ship 1', 'ship 3'])
@@ -32,6 +32,7 @@ test.each(['postgres', 'mysql'] as const)(
     // A step's date is text if the previous release has written it, or reads it.
     const results = ['new', 'old', 'new', 'old'].map((release) => [release, 'string', 5, 7, true])
     expect([old?.results, recent?.results]).toEqual([results, results])
+    expect(recent?.warnings).toContainEqual(expect.stringContaining('its dates are text'))
     expect(recent?.bodies).toEqual(old?.bodies)
   },
   150_000,

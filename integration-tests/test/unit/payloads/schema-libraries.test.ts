@@ -43,6 +43,7 @@ function ofZod(z: typeof zod): Case[] {
     ['a loose object', user.catchall(z.unknown()).transform(hide), row, row],
     ['other fields', z.object({}).catchall(user).transform(hide), { a: row }, { a: id }],
     ['a record', z.record(z.string().trim(), user), { ' a': row }, { ' a': id }],
+    ['a coerced key', z.record(z.coerce.number(), user.or(z.object({}))), { '01': row }, { '01': id }],
     ['a tuple', z.tuple([user]).rest(user).transform(hide), [row, row], [id, id]],
     ['a set', z.set(user), new Set([row]), new Set([id])],
     ['a map', z.map(user, user), new Map([[row, row]]), new Map([[id, id]])],

@@ -2,6 +2,7 @@
 import { fieldOf, isObject } from '../contracts/plain-data.ts'
 import { encodeValue, type EncodedValue } from '../values/encode-value.ts'
 import { isSameValue } from '../values/same-value.ts'
+import { storedOf } from '../values/stand-in.ts'
 import { declaredPayloadOf } from './declared-payload.ts'
 import type { Work } from './maybe-async.ts'
 import { answerOf } from './schema-answer.ts'
@@ -20,6 +21,7 @@ export function* restoresTypes(
   const before = known ?? (yield* answerOf(schema, value))
   const restored = yield* answerOf(schema, JSON.parse(text))
   if (restored === undefined) return false
+  if (before !== undefined && isIdentical(before.value, restored.value, 0)) return true
   const received = encodeValue(restored.value)
   if (before === undefined) return covers(received.notes, notes)
   const intended = encodeValue(before.value)
@@ -29,6 +31,21 @@ export function* restoresTypes(
   if (received.text === intended.text) return true
   const after = encodeValue((yield* answerOf(schema, value))?.value)
   return agrees(JSON.parse(intended.text), JSON.parse(after.text), JSON.parse(received.text))
+}
+
+/** Spares the usual result, which has only plain data and dates, two encodings. False says nothing. */
+function isIdentical(one: unknown, other: unknown, depth: number): boolean {
+  if (one === other) return true
+  if (!isObject(one) || !isObject(other) || depth > 32 || (storedOf(one) ?? storedOf(other))) return false
+  const prototype = Reflect.getPrototypeOf(one)
+  if (prototype !== Reflect.getPrototypeOf(other)) return false
+  if (prototype === Date.prototype) return Number(one) === Number(other)
+  if (prototype !== Object.prototype && prototype !== Array.prototype) return false
+  const keys = Object.keys(one)
+  return (
+    keys.length === Object.keys(other).length &&
+    keys.every((key) => isIdentical(one[key], fieldOf(other, key), depth + 1))
+  )
 }
 
 /** Whether `notes` has each of the `needed` notes. */

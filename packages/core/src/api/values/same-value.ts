@@ -7,19 +7,25 @@ import { withNotes } from './notes.ts'
 export function sortedJson(text: string): string {
   const root = { value: JSON.parse(text) as unknown }
   const holders: Fields[] = [root]
-  for (const holder of holders)
-    for (const key of Array.isArray(holder) ? holder.keys() : Object.keys(holder)) {
-      const member = holder[key]
-      if (!isObject(member)) continue
-      holders.push((holder[key] = Array.isArray(member) ? member : withSortedKeys(member)))
+  /** The rows of a list mostly have the same keys, which are then sorted only once. */
+  let [keys, sortedKeys]: [string[], string[]] = [[], []]
+  const sorted = (member: unknown): unknown => {
+    if (!isObject(member)) return member
+    let copy = member
+    if (!Array.isArray(member)) {
+      const own = Object.keys(member)
+      if (own.length !== keys.length || own.some((key, index) => key !== keys[index]))
+        [keys, sortedKeys] = [own, own.toSorted()]
+      copy = {}
+      for (const key of sortedKeys) setField(copy, key, member[key])
     }
+    holders.push(copy)
+    return copy
+  }
+  for (const holder of holders)
+    if (Array.isArray(holder)) for (let at = 0; at < holder.length; at++) holder[at] = sorted(holder[at])
+    else for (const key in holder) if (isObject(holder[key])) setField(holder, key, sorted(holder[key]))
   return JSON.stringify(root.value)
-}
-
-function withSortedKeys(fields: Fields): Fields {
-  const sorted = {}
-  for (const key of Object.keys(fields).sort()) setField(sorted, key, fields[key])
-  return sorted
 }
 
 /** Whether two values would be stored alike. */
