@@ -343,7 +343,10 @@ describe('watch and reportOutput', () => {
     const { values } = await outputsOf(({ reportOutput }) => {
       for (let count = 0; count < 7; count++) reportOutput('x'.repeat(3 * 2 ** 20))
     })
-    expect(values.map((one) => String(one).length)).toEqual([...Array.from({ length: 5 }, () => 3 * 2 ** 20), 3])
+    expect(values.map((one) => String(one).length)).toEqual([
+      ...Array.from({ length: 5 }, () => 3 * 2 ** 20),
+      3,
+    ])
   })
 
   it('decode bytes, also a character that is split between chunks, and convert other values to JSON', async () => {

@@ -38,7 +38,8 @@ const eventsIn = (text: string) =>
 
 async function readUntil(response: Response, word: string) {
   const reader = (response.body as ReadableStream<Uint8Array>).getReader()
-  for (let text = ''; !text.includes(word); ) text += Buffer.from((await reader.read()).value ?? word).toString()
+  for (let text = ''; !text.includes(word);)
+    text += Buffer.from((await reader.read()).value ?? word).toString()
   return reader
 }
 
@@ -61,9 +62,12 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
     })
     await bus.start()
     const job = bus.jobOf(write, (await bus.send(write, null)).id)
-    return Object.assign(scope, { finish: () => {
+    return Object.assign(scope, {
+      finish: () => {
         finish.resolve(undefined)
-      }, server: scope.use(await serve(job)) })
+      },
+      server: scope.use(await serve(job)),
+    })
   }
 
   it('arrive while it runs, with headers that keep proxies from holding them, and resume after the last id', async () => {
@@ -97,7 +101,8 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
     const values = ['x'.repeat(2 ** 20)]
     async function* watch(): AsyncIterable<JobEvent<unknown>> {
       try {
-        while (read < 1000) yield await Promise.resolve({ id: String(++read), type: 'output', step: '', values } as const)
+        while (read < 1000)
+          yield await Promise.resolve({ id: String(++read), type: 'output', step: '', values } as const)
       } finally {
         hasEnded = true
         ended.resolve(undefined)
@@ -112,7 +117,9 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
   })
 
   it('end with an error if they cannot be read', async () => {
-    const watch = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('no key')) }) })
+    const watch = () => ({
+      [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('no key')) }),
+    })
     await using server = await serve({ watch })
     await expect(server.get().then((response) => response.text())).rejects.toThrow()
   })
@@ -121,7 +128,9 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
 it('a quiet job gets a comment every 15 seconds', async () => {
   using _ = { [Symbol.dispose]: () => jest.useRealTimers() }
   jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] })
-  const watch = () => ({ [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }) })
+  const watch = () => ({
+    [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }),
+  })
   const { body } = serveJobEvents({ watch }, new Request('http://app/'))
   const reader = (body as ReadableStream<Uint8Array>).getReader()
   for (let round = 0; round < 2; round++) {
