@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { scheduleRecurring } from '@litebus/bus'
+import { scheduleRecurring, type WorkflowContext } from '@litebus/bus'
 import { reject, retry, type BatchItem } from '@litebus/core'
 import { Controller, Inject, Injectable, Scope } from '@nestjs/common'
 import { REQUEST } from '@nestjs/core'
@@ -9,6 +9,7 @@ import {
   OnBatch,
   OnMessage,
   OnSchedule,
+  OnWorkflow,
   type MessageContext,
 } from '../src/index.ts'
 import { getTestBus } from '../src/testing.ts'
@@ -112,6 +113,39 @@ it('runs schedules and timers', async () => {
   await scheduleRecurring(bus, placed, { id: 'series' }, { key: 'series', everyMs: 30_000 })
   await app.bus.advance(60_000)
   expect(new Set(app.get(Digest).seen)).toEqual(new Set(['kept', 'series', 'tick']))
+})
+
+it('keeps to the maxAttempts and finalErrors of a method and of its group during an outage', async () => {
+  const runs: string[] = []
+  const fail = (name: string): never => {
+    runs.push(name)
+    throw Object.assign(new Error('down'), { status: 503 })
+  }
+  @HandlerGroup('limited', { maxAttempts: 2 })
+  class Limited {
+    @OnMessage(placed)
+    handle() {
+      fail('handler')
+    }
+    @OnWorkflow(invoiced)
+    run(_: unknown, { step }: WorkflowContext) {
+      return step('call', () => fail('step'))
+    }
+  }
+  class Final {
+    @OnMessage(placed, { finalErrors: { Error } })
+    handle() {
+      fail('final handler')
+    }
+    @OnWorkflow(invoiced, { finalErrors: { any: () => true } })
+    run(_: unknown, { step }: WorkflowContext) {
+      return step('call', () => fail('final step'))
+    }
+  }
+  await using app = await startWithTestBus({ providers: [Limited, Final] })
+  for (const contract of [placed, invoiced]) await app.bus.deliver(contract, { id: 'a' })
+  await app.bus.advance(3_600_000)
+  expect(runs.sort()).toEqual(['final handler', 'final step', 'handler', 'handler', 'step', 'step'])
 })
 
 describe('the injected bus in a handler', () => {

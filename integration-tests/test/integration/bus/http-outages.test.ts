@@ -241,6 +241,9 @@ it.each([
   [{ retryAfter: 30 }, 'DEPENDENCY'],
   [{ name: 'SequelizeConnectionError' }, 'DEPENDENCY'],
   [{ code: 'REQUEST_TIMED_OUT' }, 'TIMEOUT'],
+  [{ name: 'APITimeoutError' }, 'TIMEOUT'],
+  [{ name: 'RuntimeOutOfMemory', code: 'REALTIME_OUTPUT' }, undefined],
+  [{ code: 'SEPARATE_LIMIT' }, undefined],
   [{ message: 'the rate limit of this plan is no timeout' }, undefined],
 ])('the name and code of an error can say outage, but not its text: %j', (fields, category) => {
   expect(classifyHttpOutage(Object.assign(new Error('failed'), fields))?.category).toBe(category)

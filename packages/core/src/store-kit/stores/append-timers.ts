@@ -24,7 +24,7 @@ export async function appendTimers(messages: readonly NewMessage[], inbox: Firin
   const [first] = messages
   if (first === undefined) return
   try {
-    await inbox.append(messages.flatMap((message) => inbox.tickRows.get(message.id) ?? inbox.rowsOf(message)))
+    await inbox.append(messages.flatMap((message) => rowsToAppend(message, inbox)))
   } catch (error) {
     if (!isConflict(error)) throw error
     if (messages.length > 1) {
@@ -41,6 +41,12 @@ export async function appendTimers(messages: readonly NewMessage[], inbox: Firin
     )
     inbox.onDeadLetter?.(letter, error)
   }
+}
+
+/** The rows are made anew, since the message of a tick gets its `timerId` after the merge. */
+function rowsToAppend(message: NewMessage, { rowsOf, tickRows }: FiringInbox): readonly NewMessage[] {
+  const kept = tickRows.get(message.id)
+  return rowsOf(message).filter(({ id }) => kept?.some((row) => row.id === id) ?? true)
 }
 
 function isConflict(error: unknown): error is LiteBusError {
