@@ -3,7 +3,7 @@
  * application leaves a note instead, which the next lease call applies, or at the latest the settlement of the row.
  */
 import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
-import { isFinalStep } from '@litebus/core/internal'
+import { isFinalStep, maxSharedLength } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
@@ -14,6 +14,7 @@ import { binary, jsonLiteral, literal, nameOf, randomKey } from '../sql/literals
 import { parsed, type Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { emptyUpdate } from '../transaction/writable.ts'
+import { createCheckpoints } from './checkpoints.ts'
 import { afterStep, type SavedStep } from './families.ts'
 import { homeOf, readRows, readSteps } from '../database/job-rows.ts'
 import { createWorkflowStore } from './workflow-store.ts'
@@ -26,6 +27,7 @@ export function createStepStore<TTransaction>(
 ): StepStore<TTransaction> {
   const { t } = context
   const read = readerOf(context, 'read the steps of a job')
+  const checkpoint = createCheckpoints(context)
 
   /** Returns undefined if the step is final. */
   async function write(run: Run, row: QueueRow, step: StepRecord): Promise<SavedStep | undefined> {
@@ -60,7 +62,7 @@ export function createStepStore<TTransaction>(
   const resultOf = (isApplied: boolean): SettleResult => (isApplied ? 'applied' : 'leaseLost')
 
   return {
-    workflows: createWorkflowStore(context, transactions),
+    workflows: createWorkflowStore(context, transactions, checkpoint),
     read: async (id) => readSteps(read, t, (await readRows(read, t, [id]))[0]),
     async save(lease, step, transaction) {
       if (transaction !== undefined)
@@ -70,12 +72,13 @@ export function createStepStore<TTransaction>(
             perform: (run) => saveIn(run, lease, step),
           }),
         )
-      return Unit.run(context, { doing }, async (unit) => {
-        const row = await unit.lockLeased(lease)
-        const saved = row && row.job.isStopping !== true && (await write(unit.own.run, row, step))
+      const work = async (unit: Unit, row: QueueRow | undefined): Promise<SettleResult> => {
+        const saved = row && (await write(unit.own.run, row, step))
         if (row && saved) await afterStep(unit, row, saved)
-        return resultOf(Boolean(saved))
-      })
+        return resultOf(saved !== undefined)
+      }
+      const isAlone = step.children !== undefined || (step.value?.length ?? 0) > maxSharedLength
+      return checkpoint({ doing, lease, work }, { isAlone })
     },
     async saveInTransaction(lease, work, { signal }) {
       let step: StepRecord | undefined

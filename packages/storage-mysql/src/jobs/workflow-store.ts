@@ -8,6 +8,7 @@ import { Line } from '../schema/tables.ts'
 import { binary, inChunks, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
 import { parsed, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
+import type { WriteCheckpoint } from './checkpoints.ts'
 import { cancelChildren, endAsCancelled, rewriteStep, stepsOf, watchChildren } from './families.ts'
 import { homeOf, readRows } from '../database/job-rows.ts'
 import { createSignals } from './signals.ts'
@@ -18,6 +19,7 @@ const activeLines = [Line.high, Line.normal, Line.low, Line.lost, Line.leased]
 export function createWorkflowStore<TTransaction>(
   context: Context,
   transactions: Transactions<TTransaction>,
+  checkpoint: WriteCheckpoint,
 ): WorkflowStore<TTransaction> {
   const { t } = context
   const read = readerOf(context, 'read jobs')
@@ -45,7 +47,7 @@ export function createWorkflowStore<TTransaction>(
 
   return {
     ...createSignals(context, transactions),
-    lifetime: createLifetime(context),
+    lifetime: createLifetime(context, checkpoint),
     async hasBacklog(ageMs, exceptIds) {
       for (const line of activeLines) {
         const queries: string[] = []
@@ -86,7 +88,7 @@ export function createWorkflowStore<TTransaction>(
   }
 }
 
-function createLifetime(context: Context): WorkflowLifetime {
+function createLifetime(context: Context, checkpoint: WriteCheckpoint): WorkflowLifetime {
   const { t } = context
   const read = readerOf(context, 'read jobs')
   const change = (
@@ -102,12 +104,15 @@ function createLifetime(context: Context): WorkflowLifetime {
     })
   return {
     open: (lease, opening) =>
-      Unit.run(context, { doing: 'open a job' }, async (unit) => {
-        const row = await unit.lockLeased(lease)
-        if (row === undefined || row.job.isStopping === true) return 'leaseLost'
-        const steps = await stepsOf(unit, row)
-        if (opening !== undefined) row.job.workflow = withOpening(row.job.workflow, steps, opening)
-        return openedJobOf(row.job, steps)
+      checkpoint({
+        doing: 'open a job',
+        lease,
+        async work(unit, row) {
+          if (row === undefined) return 'leaseLost' as const
+          const steps = await stepsOf(unit, row)
+          if (opening !== undefined) row.job.workflow = withOpening(row.job.workflow, steps, opening)
+          return openedJobOf(row.job, steps)
+        },
       }),
     async peek(ids) {
       const rows = await readRows(read, t, ids)

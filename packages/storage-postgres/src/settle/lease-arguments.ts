@@ -34,8 +34,7 @@ export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): re
 }
 
 /**
- * Whether a completion has a value that needs a statement of its own. We call such
- * a value an ending. It is either the result of a job, or `movedTo`: the id of the new message, if this message
+ * Whether a completion has a value to store. We call such a value an ending. It is either the result of a job, or `movedTo`: the id of the new message, if this message
  * was forwarded to another group.
  */
 export function hasEnding({ result, movedTo }: CompletedLease): boolean {
@@ -54,13 +53,16 @@ export function inPortions(leases: readonly CompletedLease[]): Iterable<readonly
 }
 
 /**
- * Encodes the job results and `movedTo` ids of these leases as the JSON text that {@link recordEndings}
- * reads.
+ * Encodes the job results and `movedTo` ids of these leases as a JSON object. By default, its keys are those that
+ * {@link recordEndings} reads.
  */
-export function endingsOf(leases: readonly CompletedLease[]): string {
+export function endingsOf(
+  leases: readonly CompletedLease[],
+  keyOf = ({ sequence }: Lease): string => sequence,
+): string {
   const endings = leases
     .filter(hasEnding)
-    .map(({ sequence, result, resultVersion, movedTo }) => [sequence, { result, resultVersion, movedTo }])
+    .map(({ result, resultVersion, movedTo, ...lease }) => [keyOf(lease), { result, resultVersion, movedTo }])
   return JSON.stringify(Object.fromEntries(endings))
 }
 
