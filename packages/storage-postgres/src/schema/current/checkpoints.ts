@@ -2,15 +2,15 @@
 import type { AxisNames } from '../../sql/names.ts'
 import { isolationGuard, leasingSettings, onePlan } from './function-parts.ts'
 
+export type Checkpoint = 'open_job' | 'save_step'
+
 /** The types of the parameters of both functions. Each begins with the lease. */
-const parameters = {
+const parameters: Record<Checkpoint, readonly string[]> = {
   open_job: 'bigint bigint text uuid jsonb integer text'.split(' '),
   save_step:
     `bigint bigint text uuid text text integer timestamptz timestamptz timestamptz uuid[] boolean text
     text integer text text[] integer jsonb text boolean text`.split(/\s+/u),
 }
-
-export type Checkpoint = keyof typeof parameters
 
 /** The most arguments that a checkpoint has. */
 export const maxArguments: number = parameters.save_step.length

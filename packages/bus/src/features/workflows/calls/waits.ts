@@ -85,6 +85,13 @@ export function nextAborted(
   return undefined
 }
 
+/** Returns the waits that have `stay`, if one of the others polls or is due by the end of their stay. */
+export function contestedStays(all: Iterable<Waiting>): Waiting[] {
+  const { staying = [], others = [] } = Object.groupBy(all, ({ stay }) => (stay ? 'staying' : 'others'))
+  const endsAt = Math.max(...staying.map(({ dueAt }) => dueAt))
+  return others.some(({ polls, dueAt }) => polls === true || dueAt <= endsAt) ? staying : []
+}
+
 /** The time at which these waits next look for their signals or children. */
 export function nextPollAt(polling: readonly Waiting[]): number {
   return Math.min(...polling.map(({ since }) => since)) + pollMs.min + polling.length * pollMs.perWait

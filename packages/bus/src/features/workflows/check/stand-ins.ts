@@ -93,7 +93,14 @@ export function contextOf<TTransaction>(
     completeIn: refuse,
   }
   const host: StepHost = {
-    attempts: { timeoutMs: Infinity, finalErrors: {}, decide: refuse, setTimed: ignore, restart: ignore },
+    attempts: {
+      timeoutMs: Infinity,
+      finalErrors: {},
+      decide: refuse,
+      spareSlot: () => undefined,
+      setTimed: ignore,
+      restart: ignore,
+    },
     acceptsSteps: true,
     hasBegun: true,
     payload: {
