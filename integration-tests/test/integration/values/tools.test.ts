@@ -118,7 +118,7 @@ describe.each(cases)('type notes in %s, %s', (kind, _, options) => {
 
   it('and the order of fields make no conflict of a key, also after retention', async () => {
     await using service = await open()
-    const { bus, operations } = service
+    const { bus } = service
     const send = (message: object) => bus.send(bill, message, { idempotency: { key: 'k' } })
     const compare = async () => {
       expect(await send({ rows: [{ id: 1n, at }], n: 1 })).toMatchObject({ outcome: 'alreadySent' })

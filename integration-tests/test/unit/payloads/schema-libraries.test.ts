@@ -85,7 +85,21 @@ function ofValibot(v: typeof valibot): Case[] {
     ['an object', user, row, id],
     ['types', v.object({ at: v.date(), n: v.bigint() }), { ...typed, secret: 1 }, typed],
     ['a transform', hidden(user), row, id],
-    ['wrappers', v.fallback(v.nullish(v.pipe(user, v.check(Boolean), v.readonly())), null), row, id],
+    [
+      'wrappers',
+      v.fallback(
+        v.nullish(
+          v.pipe(
+            user,
+            v.check(({ id }) => id !== ''),
+            v.readonly(),
+          ),
+        ),
+        null,
+      ),
+      row,
+      id,
+    ],
     ['a loose object', hidden(v.looseObject({ id: v.string() })), row, row],
     ['other fields', hidden(v.objectWithRest({}, user)), { a: row }, { a: id }],
     ['a record', v.record(v.pipe(v.string(), v.trim()), user), { ' a': row }, { ' a': id }],
