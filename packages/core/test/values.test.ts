@@ -85,7 +85,7 @@ describe('a body', () => {
   it.each<[string, (size: number) => unknown]>([
     [
       'nested lists',
-      (size) => Array.from({ length: size }).reduce((inner) => [{ at }, { at, inner }], [at] as unknown),
+      (size) => Array.from({ length: size }).reduce<unknown>((inner) => [{ at }, { at, inner }], [at]),
     ],
     [
       'objects with different keys',
@@ -101,7 +101,7 @@ describe('a body', () => {
   })
 
   it('is refused at its limit if it reaches the same objects on countless paths', () => {
-    const value = Array.from({ length: 60 }).reduce((inner) => [inner, inner], 1 as unknown)
+    const value = Array.from({ length: 60 }).reduce<unknown>((inner) => [inner, inner], 1)
     expect(() => encodeValue(value, { maxParts: 10_000 })).toThrow('too many parts')
   })
 })

@@ -65,7 +65,7 @@ describe.each(cases)('values in %s, %s', (kind, _, options) => {
     })
 
     await fc.assert(
-      fc.asyncProperty(typedValues, unstorable, async (value, other) => {
+      fc.property(typedValues, unstorable, async (value, other) => {
         seen = {}
         await expect(bus.send(plain, [value, other])).rejects.toMatchObject({ code: 'PAYLOAD_INVALID' })
         const key = crypto.randomUUID()

@@ -34,7 +34,7 @@ describe.each(cases)('type notes in %s, %s', (kind, _, options) => {
     const handlers = [
       defineHandler({
         contract: bill,
-        handle: (one) => ('bad' in Object(one) ? reject({ code: 'BAD' }) : seen.push(one)),
+        handle: (one) => ('bad' in (one as object) ? reject({ code: 'BAD' }) : seen.push(one)),
       }),
       defineWorkflow({
         contract: flow,

@@ -3,8 +3,8 @@ import { jsonSerializer } from '@litebus/core'
 import { anatomyOf, typedValues } from '../../../support/payloads/typed-values.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 
-test('the default serializer reads each value as it was', () => {
-  fc.assert(
+test('the default serializer reads each value as it was', async () => {
+  await fc.assert(
     fc.property(typedValues, (value) => {
       expect(anatomyOf(jsonSerializer.deserialize(jsonSerializer.serialize(value)))).toEqual(anatomyOf(value))
     }),
@@ -12,8 +12,8 @@ test('the default serializer reads each value as it was', () => {
   )
 })
 
-test('a value of plain JSON has the bytes of JSON.stringify', () => {
-  fc.assert(
+test('a value of plain JSON has the bytes of JSON.stringify', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(Buffer.from(jsonSerializer.serialize(value)).toString()).toBe(JSON.stringify(value))
     }),

@@ -38,7 +38,9 @@ const arkTypeOptions = {
 export function jsonSchemaOf(schema: ExportableSchema, hasSerializer: boolean): JsonSchema | undefined {
   const textOf = (): string =>
     JSON.stringify(markedExportOf(schema) ?? null, (_, value: unknown) =>
-      hasSerializer && nonJsonKeyword in Object(value) ? unmarkType({ ...(value as JsonSchema) }) : value,
+      hasSerializer && nonJsonKeyword in (Object(value) as object)
+        ? unmarkType({ ...(value as JsonSchema) })
+        : value,
     )
   try {
     const text = textOf()
