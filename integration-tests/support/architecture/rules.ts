@@ -36,7 +36,15 @@ export const architectureRules: ArchitectureRules = {
   roles: {
     contracts: {
       mayDependOn: [],
-      builtins: ['node:async_hooks', 'node:crypto', 'node:process', 'node:timers', 'node:timers/promises'],
+      builtins: [
+        'node:async_hooks',
+        'node:crypto',
+        'node:events',
+        'node:process',
+        'node:timers',
+        'node:timers/promises',
+        'node:util',
+      ],
     },
     engine: domain('contracts'),
     axis: domain('contracts', 'engine'),

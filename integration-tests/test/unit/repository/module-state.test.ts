@@ -26,6 +26,7 @@ const ofOneCopy = [
   'storage-postgres/src/transaction/{marks,tracking/sequelize}.ts',
   'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
+  'core/src/api/{declarations/declaration,payloads/defaults}.ts',
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
   'processing/src/observe/queue-gauges.ts',
