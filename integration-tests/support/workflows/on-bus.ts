@@ -24,7 +24,18 @@ import {
 } from '@litebus/core'
 import type { Lease, SettleResult, StepRecord } from '@litebus/core/adapter'
 import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
-import { codeOf, defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
+import {
+  codeOf,
+  defaultAttempts,
+  errorOf,
+  evaluate,
+  farMs,
+  generate,
+  hour,
+  Refused,
+  type Leaf,
+  type Step,
+} from './programs.ts'
 import { runPlain } from './reference.ts'
 
 const job = defineJob<undefined, unknown>({ name: 'program', version: 1 })
@@ -84,6 +95,7 @@ export async function checkAfterEachWrite(seed: number) {
   const check = async (renamed?: string) => {
     const workflow = defineWorkflow({
       contract: job,
+      finalErrors: { Refused },
       ...(seed % 2 === 1 && { onChange: 'warn' }),
       handle: (_, context) =>
         evaluate(world.program, (leaf) => runLeaf(leaf, renaming(context, renamed), world)),
@@ -135,6 +147,7 @@ function handlersOf(worldOf: (id: string) => World) {
   const workflow = defineWorkflow({
     contract: job,
     maxAttempts: defaultAttempts,
+    finalErrors: { Refused },
     backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
     handle(_, context) {
       const world = worldOf(context.messageId)
@@ -221,16 +234,13 @@ async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Prom
   }
 }
 
-async function attemptStep(
-  { name, failures, how }: Step,
-  { attempt, send, messageId: id }: StepContext,
-  { run }: World,
-) {
+async function attemptStep(leaf: Step, { attempt, send, messageId: id }: StepContext, { run }: World) {
+  const { name, failures, how } = leaf
   const [label, code] = [`${name}/${String(attempt)}`, name.toUpperCase()]
   run.unstored.set(name, `${run.unstored.get(name) ?? ''}called ${label}`)
   await send(effect, { id, text: `sent ${label}` })
   if (attempt > failures) return name
-  if (how === 'throw') throw Object.assign(new Error('unavailable'), { code })
+  if (how !== 'retry' && how !== 'reject') throw errorOf(leaf)
   return how === 'retry' ? retry({ code }) : reject({ code })
 }
 

@@ -11,7 +11,8 @@ export interface Step {
   readonly isTransactional: boolean
   /** The number of attempts that fail. */
   readonly failures: number
-  readonly how: 'throw' | 'retry' | 'reject'
+  /** `nested` throws an error whose code is in its data, and `final` one that is not retried. */
+  readonly how: 'throw' | 'retry' | 'reject' | 'nested' | 'final'
   readonly maxAttempts?: number
 }
 
@@ -82,7 +83,7 @@ export function generate(seed: number): { program: Program; leaves: Leaf[]; faul
       kind: 'step',
       isTransactional: below(2) === 0,
       failures: fails ? limit : pick(0, 0, below(limit)),
-      how: pick('throw', 'retry', fails ? 'reject' : 'throw'),
+      how: pick('throw', 'retry', 'nested', ...(fails ? (['reject', 'final'] as const) : [])),
       ...(maxAttempts && { maxAttempts }),
     })
   }
@@ -148,7 +149,7 @@ export async function evaluate(
         return await run(first)
       } catch (error) {
         const value = await run(second)
-        if (kind === 'catch') return [codeOf(error), value]
+        if (kind === 'catch') return [viewOf(error), value]
         throw kind === 'undo' ? error : new Error('wrapped', { cause: error })
       }
     case 'finally':
@@ -163,7 +164,7 @@ export async function evaluate(
       return Promise.race(parts.map(run))
     case 'settled':
       return (await Promise.allSettled(parts.map(run))).map((one) =>
-        'value' in one ? one.value : codeOf(one.reason),
+        'value' in one ? one.value : viewOf(one.reason),
       )
     case 'limit': {
       const limit = limiter(2)
@@ -172,10 +173,36 @@ export async function evaluate(
   }
 }
 
-/** Each step fails with a code of its own. */
+/** The error that a workflow names in `finalErrors`. */
+export class Refused extends Error {}
+
+/** What a step throws. Each step fails with a code of its own. */
+export function errorOf({ name, how }: Step): Error {
+  const code = name.toUpperCase()
+  if (how === 'final') return Object.assign(new Refused('refused'), { code })
+  const response = { headers: {}, data: { issues: [{ name, at: new Date(0) }] } }
+  return Object.assign(new Error('unavailable'), { code, ...(how === 'nested' && { response }) })
+}
+
+/** The code of an error or of its cause. */
 export function codeOf(error: unknown): string {
   const { code, cause } = error as { code?: string; cause?: unknown }
   return code ?? codeOf(cause)
+}
+
+/** All that a `catch` decides on. */
+function viewOf(error: unknown): unknown {
+  const { code, cause, response } = error as {
+    code?: string
+    cause?: unknown
+    response?: { data: { issues: { name: string; at: Date }[] } }
+  }
+  if (code === undefined) return viewOf(cause)
+  return [
+    code,
+    error instanceof Refused,
+    response?.data.issues.map(({ name, at }) => [name, at.getTime()]) ?? [],
+  ]
 }
 
 function limiter(free: number) {

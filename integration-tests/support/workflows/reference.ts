@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import {
   codeOf,
   defaultAttempts,
+  errorOf,
   evaluate,
   farMs,
   type Ending,
@@ -18,13 +19,13 @@ export async function runPlain(program: Program): Promise<Ending> {
   let now = 0
   let outcome: { result: unknown } | { code: string } | undefined
   const sleep = (ms: number) => new Promise<void>((resolve) => timers.push({ at: now + ms, resolve }))
-  const step = async ({ name, isTransactional, failures, how, maxAttempts = defaultAttempts }: Step) => {
+  const step = async (leaf: Step) => {
+    const { name, isTransactional, failures, how, maxAttempts = defaultAttempts } = leaf
     for (let attempt = 1; ; attempt++) {
       effects.push(`called ${name}/${String(attempt)}`)
       if (attempt > failures || !isTransactional) effects.push(`sent ${name}/${String(attempt)}`)
       if (attempt > failures) return name
-      if (how === 'reject' || attempt === maxAttempts)
-        throw Object.assign(new Error(), { code: name.toUpperCase() })
+      if (how === 'reject' || how === 'final' || attempt === maxAttempts) throw errorOf(leaf)
       await sleep(1000)
     }
   }

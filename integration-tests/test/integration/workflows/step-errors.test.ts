@@ -1,3 +1,6 @@
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 import { describe, expect, it, jest } from '@jest/globals'
 import { isStepError, type StepError } from '@litebus/bus'
 import { silentLogger as logger } from '@litebus/core'
@@ -137,6 +140,12 @@ describe('the class of the error of a step', () => {
     expect([isStepError(kept), isDeclined(kept), isDeclined(new Expired())]).toEqual([true, false, true])
   })
 
+  it('holds the job if it is lost and Error is frozen, since no test for it could be noticed', async () => {
+    const program = fileURLToPath(new URL('../../../fixtures/workers/frozen-errors.ts', import.meta.url))
+    const { stdout } = await promisify(execFile)(process.execPath, ['--conditions=@litebus/source', program])
+    expect(stdout).toBe('held false\nsucceeded true\n')
+  })
+
   it('causes a warning if it is lost, and its class answers instanceof in a way of its own', async () => {
     class Branded extends Error {
       static override [Symbol.hasInstance] = (value: unknown) =>
@@ -159,7 +168,9 @@ describe('the class of the error of a step', () => {
   it.each([[Declined], [['Declined']], [[Declined, class Declined extends Error {}]]])(
     'must be listed under a name of its own (%#)',
     (errors) => {
-      expect(() => workflow(() => Promise.resolve(), { errors } as never)).toThrow('error classes')
+      expect(() => workflow(() => Promise.resolve(), { errors } as never)).toThrow(
+        /error classes|object of classes/u,
+      )
     },
   )
 })

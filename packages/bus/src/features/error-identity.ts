@@ -1,42 +1,62 @@
 /*
  * A parent's `run` throws what its child has thrown, so that `instanceof` and `isStepError` answer as they do for a step. The
- * child's dead letter therefore keeps the error's identity: the names of its classes, its code and its status, and those of its
- * causes. These come from source code. Texts and other fields can hold personal data, and are left out.
+ * child's dead letter therefore keeps the error's identity: the names of its classes and members, its code and its status, and those
+ * of its causes. These come from source code. Texts and other values can hold personal data, and are omitted.
  */
-import type { HandlerContext } from '@litebus/core'
-import { executionOf } from '@litebus/core/internal'
-import { classNamesOf, type ErrorClass } from './error-classes.ts'
+import type { ErrorClass, HandlerContext } from '@litebus/core'
+import { executionOf, matchingKeys } from '@litebus/core/internal'
+import { classNamesOf } from './error-classes.ts'
+import {
+  classNamesKey,
+  errorLimits,
+  matchedKeysKey,
+  memberNamesOf,
+  peek,
+  statusOf,
+  type Marked,
+  type StoredError,
+} from './stored-error.ts'
 
-const maxCauses = 5
-
-/** On the copy of a stored error: the names of the original's classes, also of those that the copy does not have. */
-export const classNamesKey: unique symbol = Symbol.for('litebus.classNames')
-
-interface Identity {
+interface Identity extends StoredError {
   readonly classNames: readonly string[]
   readonly code?: string | number | undefined
   readonly status?: string | number | undefined
   readonly cause?: Identity | undefined
 }
 
-interface Thrown {
-  readonly [classNamesKey]?: readonly string[]
-  readonly code?: unknown
-  readonly status?: unknown
-  readonly statusCode?: unknown
-  readonly response?: Thrown | null
-  readonly cause?: unknown
-  readonly original?: unknown
-}
+/** The members that the parent's error has anyway, or that a logger reads from any error. */
+const keptNames: ReadonlySet<string> = new Set([
+  'name',
+  'message',
+  'stack',
+  'code',
+  'status',
+  'cause',
+  'errors',
+  'step',
+  'childId',
+])
+const maxNames = 30
 
-function identityOf(thrown: unknown, causesLeft = maxCauses): Identity {
-  const error = Object(thrown) as Thrown
-  const { response, original, cause = original } = error
+function identityOf(
+  thrown: unknown,
+  matched: readonly string[],
+  causesLeft: number = errorLimits.causes,
+): Identity {
+  const error: Marked = typeof thrown === 'object' && thrown !== null ? thrown : {}
+  const cause = peek(error, 'cause') ?? peek(error, 'original')
+  const isData = (value: unknown): boolean => value !== undefined && typeof value !== 'function'
+  const names = memberNamesOf(error)
+    .filter(
+      (name) => /^[a-z_$][\w$]{0,40}$/iu.test(name) && !keptNames.has(name) && isData(peek(error, name)),
+    )
+    .slice(0, maxNames)
   return {
     classNames: error[classNamesKey] ?? classNamesOf(thrown),
-    code: tokenOf(error.code),
-    status: tokenOf(error.status ?? error.statusCode ?? response?.status ?? response?.statusCode),
-    cause: cause != null && causesLeft > 0 ? identityOf(cause, causesLeft - 1) : undefined,
+    code: tokenOf(peek(error, 'code')),
+    status: tokenOf(statusOf(error)),
+    cause: cause != null && causesLeft > 0 ? identityOf(cause, [], causesLeft - 1) : undefined,
+    $copy: { omitted: [[[], names]], keys: [...new Set([...matched, ...(error[matchedKeysKey] ?? [])])] },
   }
 }
 
@@ -52,7 +72,11 @@ function tokenOf(value: unknown): string | number | undefined {
 export function keepIdentity(context: HandlerContext, thrown: unknown): void {
   // An aborted attempt fails with the reason of the abort, whatever the handler throws.
   if (context.causationId === undefined || context.signal.aborted) return
-  executionOf(context).dispatch?.identifyError(JSON.stringify(identityOf(thrown)))
+  const { dispatch, stepHost } = executionOf(context)
+  // The tests are for original errors, and a copy has their answers.
+  const isCopy = classNamesKey in (Object(thrown) as object)
+  const matched = isCopy ? [] : matchingKeys(stepHost?.().attempts?.finalErrors, thrown)
+  dispatch?.identifyError(JSON.stringify(identityOf(thrown, matched)))
 }
 
 /** Reads a stored identity as the fields of a step's error. A listed class gets the name under which it is listed. */

@@ -13,7 +13,7 @@ export type RetryMode =
 export interface RetryProfile {
   /** Where a retry happens. @defaultValue 'none', except that an outage gets ten attempts inline unless you set `maxAttempts` */
   readonly mode?: RetryMode
-  /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`. Otherwise 10, or 30 while the latest failure is an outage. */
+  /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`; otherwise 10, or 30 while the latest failure is an outage */
   readonly maxAttempts?: number
   /**
    * Whether later messages may overtake a message that is being retried.

@@ -57,7 +57,7 @@ export function snapshotOf<TTransaction>(job: OpenedJob): RunStore<TTransaction>
 
 /** Creates a context with the same members as the one that a worker would pass in the job's next attempt. */
 export function contextOf<TTransaction>(
-  { options: { clock, sendMiddleware }, partition }: BusPlan<TTransaction>,
+  { options: { clock, sendMiddleware }, partition, groups }: BusPlan<TTransaction>,
   { record: { message, state, attempts }, row, handler }: CheckedJob<TTransaction>,
   signal: AbortSignal,
 ): HandlerContext<TTransaction> {
@@ -92,8 +92,10 @@ export function contextOf<TTransaction>(
     reportOutput: ignore,
     completeIn: refuse,
   }
+  const inherited = groups.find((group) => group.name === handler.group)?.options.finalErrors
+  const finalErrors = { ...inherited, ...handler.finalErrors }
   const host: StepHost = {
-    attempts: { timeoutMs: Infinity, finalErrors: {}, decide: refuse, setTimed: ignore, restart: ignore },
+    attempts: { timeoutMs: Infinity, finalErrors, decide: refuse, setTimed: ignore, restart: ignore },
     acceptsSteps: true,
     hasBegun: true,
     payload: {
