@@ -8,7 +8,13 @@ interface UpgradeStep {
   readonly apply: (code: string) => string
 }
 
-const steps: readonly UpgradeStep[] = []
+const steps: readonly UpgradeStep[] = [
+  {
+    appliesTo: (code) => code.includes('schedules: [') && !code.includes('missed:'),
+    error: 'expected missed for schedule',
+    apply: (code) => code.replaceAll(/cron: '[^']*'/gu, "$&, missed: 'once'"),
+  },
+]
 
 /** The error of an unchanged program, if it needs a step. */
 export function refusalOf(code: string): string | undefined {
