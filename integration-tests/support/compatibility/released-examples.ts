@@ -27,11 +27,12 @@ export async function releasedExamples(
 export async function addExampleApplications(
   project: ExampleProject,
   release: ReleaseCheckout,
+  adapt: (code: string) => string = upgraded,
 ): Promise<void> {
   await cp(join(release.folder, 'examples'), join(project.folder, 'src'), { recursive: true })
   for (const file of globSync('*/src/**/*.ts', { cwd: join(release.folder, 'examples') })) {
     const copy = join(project.folder, 'src', file)
-    await writeFile(copy, upgraded(await readFile(copy, 'utf8')))
+    await writeFile(copy, adapt(await readFile(copy, 'utf8')))
   }
   const application = join(project.folder, 'src/orders-and-billing')
   const modules = join(root, 'examples/orders-and-billing/node_modules')

@@ -184,10 +184,10 @@ export function errorOf({ name, how }: Step): Error {
   return Object.assign(new Error('unavailable'), { code, ...(how === 'nested' && { response }) })
 }
 
-/** The code of an error or of its cause. */
+/** The code of the dead letter that an error or its cause makes. That of a final error is its key. */
 export function codeOf(error: unknown): string {
   const { code, cause } = error as { code?: string; cause?: unknown }
-  return code ?? codeOf(cause)
+  return error instanceof Refused ? 'REFUSED' : (code ?? codeOf(cause))
 }
 
 /** All that a `catch` decides on. */

@@ -67,7 +67,7 @@ await describeWithServices('with servers,', ['postgres', 'rabbitmq', 'startPostg
 
   it('the example of a workflow prints what it prints on its own packages', async () => {
     await using released = await createExampleProject(manual.folder)
-    await addExampleApplications(released, manual)
+    await addExampleApplications(released, manual, (code) => code)
     const printed = await released.run('quickstart/src/workflow')
     expect(printed).toContain('succeeded')
     expect(await project.run('quickstart/src/workflow')).toBe(printed)
