@@ -86,8 +86,8 @@ export const architectureRules: ArchitectureRules = {
     },
     composition: {
       mayDependOn: ['contracts', 'engine', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
-      // For the host and process id in the list of workers.
-      builtins: [...pureBuiltins, 'node:os', 'node:process'],
+      // For the host and process id in the list of workers, and to serve the events of a job.
+      builtins: [...pureBuiltins, 'node:http', 'node:os', 'node:process', 'node:stream/promises'],
     },
     lifecycle: {
       mayDependOn: ['contracts'],
