@@ -2,6 +2,8 @@
  * Implements `sendBatch` and `publishBatch`. A batch calls `send` once for each entry, so that each message
  * passes the middleware. The calls then wait for each other, and their messages are stored in one write,
  * which is called a round.
+ *
+ * If nothing on that path can tell the entries apart, only the first one takes it, and the others follow it into its write.
  */
 import {
   ArgumentError,
@@ -14,10 +16,12 @@ import {
 } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
 import { definedOptions } from '@litebus/core/internal'
+import { copyOptions } from '@litebus/processing/internal'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 import {
   joinBatchKey,
   inheritedBy,
+  receiptOf,
   type JoinBatch,
   type RoundWriter,
   type MaybeInBatch,
@@ -26,30 +30,110 @@ import {
 
 const maxEntries = 10_000
 
-/** Calls `send` or `publish` for each entry, and stores all messages or none. */
-export async function sendAll(
-  send: (contract: MessageContract<unknown>, message: unknown, options: WriteOptions) => Promise<SendReceipt>,
+/** The options that only the writer reads, if the bus has neither middleware nor partitions. */
+const writerOptions: ReadonlySet<string> = new Set<keyof WriteOptions>([
+  'messageId',
+  'idempotency',
+  'sendKey',
+  'orderingKey',
+  'priority',
+  'tenantId',
+  'correlationId',
+  'causationId',
+  'headers',
+])
+
+type SendOne = (
   contract: MessageContract<unknown>,
-  entries: readonly BatchEntry<unknown>[],
+  message: unknown,
+  options: MaybeInBatch<WriteOptions>,
+) => Promise<SendReceipt>
+type Entries = readonly BatchEntry<unknown>[]
+
+/** Sends the entries with `send` or `publish`, and stores all messages or none. `isPlain` is `Send.isPlain`. */
+export async function sendAll(
+  send: SendOne,
+  contract: MessageContract<unknown>,
+  entries: Entries,
   common: WriteOptions = {},
+  isPlain = false,
 ): Promise<SendReceipt[]> {
   const fault = faultOf(entries, common)
   if (fault !== undefined) throw new ArgumentError(`${fault}. Nothing was written`)
+  const areAlike =
+    isPlain &&
+    !('uniqueKey' in common) &&
+    entries.every(
+      ({ options }) => options === undefined || Object.keys(options).every((name) => writerOptions.has(name)),
+    )
+  return (areAlike ? sendBehindFirst : sendEach)(send, contract, entries, common)
+}
+
+function sendEach(
+  send: SendOne,
+  contract: MessageContract<unknown>,
+  entries: Entries,
+  common: WriteOptions,
+): Promise<SendReceipt[]> {
   return writeInRounds(
-    entries.map(({ message, options = {} }) => (joinBatch) => {
-      const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
-      // An entry's option that is explicitly `undefined` takes the value of the batch. If the batch has none,
-      // the `undefined` is passed on, so that `send` can check it.
-      const own: MaybeInBatch<WriteOptions> = {
-        ...options,
-        ...inheritedBy(options, common),
-        ...definedOptions<WriteOptions>(options),
-        ...headers,
-        [joinBatchKey]: joinBatch,
-      }
-      return send(contract, message, own)
-    }),
+    entries.map(
+      ({ message, options }) =>
+        (joinBatch) =>
+          send(contract, message, { ...optionsOf(options, common), [joinBatchKey]: joinBatch }),
+    ),
   )
+}
+
+/** Sends the first entry, and gives the others its writer, and the options that its path has added, such as the transaction. */
+async function sendBehindFirst(
+  send: SendOne,
+  contract: MessageContract<unknown>,
+  entries: Entries,
+  common: WriteOptions,
+): Promise<SendReceipt[]> {
+  const [first] = entries
+  if (first === undefined) return []
+  const inherited = copyOptions(pickOptions(common, (name) => writerOptions.has(name)))
+  const own = entries.map(({ message, options }) => ({
+    message,
+    options: options && copyOptions(optionsOf(options, inherited)),
+  }))
+  const joinBatch: JoinBatch = async (writer, { options: all }) => {
+    const added = pickOptions(all, (name) => name !== 'transaction' && !writerOptions.has(name))
+    const usual = { ...added, ...inherited }
+    const items = own.map(({ message, options }) => ({
+      contract,
+      message,
+      options: options ? { ...added, ...options } : usual,
+    }))
+    const results = await writeItems(
+      writer,
+      items,
+      pickOptions(all, (name) => name === 'transaction'),
+    )
+    joinBatch.receipts = results.map(receiptOf)
+    return results[0] as Written
+  }
+  const receipt = await send(contract, first.message, {
+    ...optionsOf(first.options, common),
+    [joinBatchKey]: joinBatch,
+  })
+  // A message that is not stored, as in a rerun, gets its receipt on the way.
+  return joinBatch.receipts ?? [receipt, ...(await sendEach(send, contract, entries.slice(1), common))]
+}
+
+function pickOptions<T extends object>(options: T, isWanted: (name: string) => boolean): Partial<T> {
+  return Object.fromEntries(Object.entries(options).filter(([name]) => isWanted(name))) as Partial<T>
+}
+
+/**
+ * An entry's option that is explicitly `undefined` takes the value of the batch. If the batch has none, the `undefined` is passed on,
+ * so that it can be checked.
+ */
+function optionsOf(options: WriteOptions | undefined, common: WriteOptions): WriteOptions {
+  if (options === undefined) return common
+  const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
+  return { ...options, ...inheritedBy(options, common), ...definedOptions<WriteOptions>(options), ...headers }
 }
 
 function faultOf(entries: unknown, common: unknown): string | undefined {
@@ -66,10 +150,8 @@ function faultOf(entries: unknown, common: unknown): string | undefined {
 
 function isEntry(entry: unknown): boolean {
   if (!isObject(entry) || !('message' in entry)) return false
-  return Object.entries(entry).every(
-    ([name, value]) =>
-      name === 'message' || (name === 'options' && isObject(value === undefined ? {} : value)),
-  )
+  const { options = entry } = entry as { readonly options?: unknown }
+  return isObject(options) && Object.keys(entry).every((name) => name === 'message' || name === 'options')
 }
 
 function isObject(value: unknown): value is object {
@@ -168,13 +250,20 @@ async function write(writer: RoundWriter, round: readonly Waiting[]): Promise<vo
     return { contract, message, options }
   })
   try {
-    const results = await writer.write(items, batch)
-    if (results.length !== round.length)
-      throw new InvalidOperationError(
-        `expected ${String(round.length)} results from the store, found ${String(results.length)}`,
-      )
+    const results = await writeItems(writer, items, batch)
     for (const [index, result] of results.entries()) round[index]?.resolve(result)
   } catch (error) {
     for (const { reject } of round) reject(error)
   }
+}
+
+async function writeItems(
+  writer: RoundWriter,
+  ...[items, batch]: Parameters<RoundWriter['write']>
+): Promise<readonly Written[]> {
+  const results = await writer.write(items, batch)
+  if (results.length === items.length) return results
+  throw new InvalidOperationError(
+    `expected ${String(items.length)} results from the store, found ${String(results.length)}`,
+  )
 }

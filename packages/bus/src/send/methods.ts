@@ -94,9 +94,10 @@ export function createSenders<TTransaction>({
     const own = <T>(options: T): T => (from === undefined ? options : { from, ...options })
     return {
       ...single,
-      sendBatch: (contract, entries, options) => toCaller(sendAll(single.send, contract, entries, options)),
+      sendBatch: (contract, entries, options) =>
+        toCaller(sendAll(single.send, contract, entries, options, send.isPlain)),
       publishBatch: (contract, entries, options) =>
-        toCaller(sendAll(single.publish, contract, entries, options)),
+        toCaller(sendAll(single.publish, contract, entries, options, send.isPlain)),
       schedule: (contract, message, options) =>
         toCaller(timers.schedule<unknown>(contract, message, own(options))),
       scheduleRecurring: (contract, message, options) =>

@@ -25,13 +25,17 @@ export type Outgoing<TTransaction> = MaybeInBatch<OutgoingMessage<TTransaction>>
 export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<SendReceipt>
 
 /**
- * The key of an internal option of `send`. `sendBatch` calls `send` once per message, and passes a {@link JoinBatch}
+ * The key of an internal option of `send`. `sendBatch` calls `send`, and passes a {@link JoinBatch}
  * function under this key. Because the function is in the options, it still arrives if the application wraps `send`.
  */
 export const joinBatchKey: unique symbol = Symbol.for('litebus.batchSlot')
 
 /** The part of an `AppendResult` from which a `SendReceipt` is built. */
 export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
+
+export function receiptOf({ receipt, status }: Written): SendReceipt {
+  return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
+}
 
 /**
  * Stores one round of a batch, that is, a set of its messages that were collected for a single statement. Either all
@@ -45,7 +49,11 @@ export interface RoundWriter {
  * Hands one message to its batch, which collects the messages and then stores them together with `writer`. Resolves
  * with the result for this one message.
  */
-export type JoinBatch = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
+export interface JoinBatch {
+  (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock): Promise<Written>
+  /** If the other messages have followed this one into its write: the receipts of all. */
+  receipts?: SendReceipt[]
+}
 
 /** Options or a message that may belong to a batch. */
 export type MaybeInBatch<T> = T & { readonly [joinBatchKey]?: JoinBatch | undefined }

@@ -63,6 +63,8 @@ export interface Send<TTransaction> {
    * goes to the timer store instead.
    */
   message(outgoing: Outgoing<TTransaction>, write?: Write<TTransaction>): Promise<SendReceipt>
+  /** Whether the path has no middleware, partitions or test hook, each of which has to see every message. */
+  readonly isPlain: boolean
   /** Sends a signal. */
   signal(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt>
 }
@@ -141,6 +143,7 @@ export function createSend<TTransaction>(
   }
 
   return {
+    isPlain: sendMiddleware.length === 0 && partitions === undefined && intercept === undefined,
     message: (given, write = writeToRoute) => send(given, (outgoing) => store(outgoing, write)),
     signal: (given, write) => send(given, (outgoing) => (outgoing.isWithheld ? dropped() : write(outgoing))),
   }

@@ -3,7 +3,7 @@ import type { Clock, SendReceipt } from '@litebus/core'
 import { createLogThrottle } from '@litebus/core/adapter'
 import { isolateLogger, callingGroup, isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
-import type { Outgoing } from '../../send/outgoing.ts'
+import { joinBatchKey, type Outgoing } from '../../send/outgoing.ts'
 
 const maxSends = 10_000
 const maxAgeMs = 60_000
@@ -32,7 +32,7 @@ export function createForeignSends<TTransaction>(
       )
         return sending
       return sending.then((receipt) => {
-        sentAt.set(receipt.id, clock.monotonic())
+        for (const { id } of outgoing[joinBatchKey]?.receipts ?? [receipt]) sentAt.set(id, clock.monotonic())
         for (const id of sentAt.keys()) {
           if (sentAt.size <= maxSends && has(id)) break
           sentAt.delete(id)
