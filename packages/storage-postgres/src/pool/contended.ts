@@ -6,7 +6,7 @@ import type { LockMonitor } from './lock-monitor.ts'
 import type { ConnectionSource, WaitLimit } from './own-connection.ts'
 
 /** A transaction of the store that may have to wait for a lock of the application. */
-interface ContendedCall {
+export interface ContendedCall<T> {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /**
@@ -17,10 +17,12 @@ interface ContendedCall {
   readonly lock?: string | undefined
   /** The longest wait for a lock. @defaultValue the statement timeout */
   readonly limitMs?: number
+  /** Takes the place of the first transaction. It has to apply the lock timeout itself, and answers undefined if it has done nothing. */
+  readonly firstTry?: (lockTimeoutMs: number) => Promise<T | undefined>
 }
 
 /** Runs a {@link ContendedCall} in a transaction. The work may be rolled back and repeated. */
-export type RunContended = <T>(call: ContendedCall, work: (run: Run) => Promise<T>) => Promise<T>
+export type RunContended = <T>(call: ContendedCall<T>, work: (run: Run) => Promise<T>) => Promise<T>
 
 type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTimeoutMs?: number) => Promise<T>
 
@@ -68,14 +70,17 @@ export function createContended(
   const firstTries = createNamedSemaphores(8)
   const laterTries = createNamedSemaphores(1)
 
-  return async <T>(call: ContendedCall, work: (run: Run) => Promise<T>): Promise<T> => {
+  return async <T>(call: ContendedCall<T>, work: (run: Run) => Promise<T>): Promise<T> => {
     const { doing, lock, limitMs = statementTimeoutMs } = call
     const startedAt = clock.monotonic()
     const remaining = (): WaitLimit => ({ clock, limitMs: startedAt + limitMs - clock.monotonic() })
     let cause: unknown
+    let isFirst = true
     const attempt = async (lockTimeoutMs: number): Promise<{ readonly result: T } | undefined> => {
       try {
-        return { result: await transaction(doing, work, lockTimeoutMs) }
+        const trying = isFirst ? call.firstTry?.(lockTimeoutMs) : undefined
+        isFirst = false
+        return { result: (await trying) ?? (await transaction(doing, work, lockTimeoutMs)) }
       } catch (error) {
         if (!isLockTimeout(error)) throw error
         cause = error.cause

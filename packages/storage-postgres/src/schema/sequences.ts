@@ -59,7 +59,7 @@ async function allCounters(run: Run, names: Names, extent: Extent): Promise<read
 
 /** Lists each sequence that would reissue a number. */
 export async function sequenceFaults(run: Run, names: Names): Promise<readonly string[]> {
-  return faultsOf(run, await allCounters(run, names, 'head'))
+  return (await run(behindSql(await allCounters(run, names, 'head')), [])).map(faultOf)
 }
 
 /**
@@ -82,9 +82,10 @@ export function isSequenceBehind(axes: readonly AxisNames[]): string {
 
 /** Advances sequences that are behind, blocking concurrent writers meanwhile. Must run in a transaction. */
 export async function repairSequences(run: Run, names: Names): Promise<void> {
-  for (const counter of await allCounters(run, names, 'all')) {
-    if ((await faultsOf(run, [counter])).length === 0) continue
-    const { table, sequence, highest, repair } = counter
+  const counters = await allCounters(run, names, 'all')
+  const behind = (await run(behindSql(counters), [])).map(([sequence]) => sequence)
+  for (const { table, sequence, highest, repair } of counters) {
+    if (!behind.includes(sequence)) continue
     await run(`lock table ${table} in share row exclusive mode`, [])
     if (repair !== undefined) await run(repair, [])
     await run(
@@ -92,10 +93,6 @@ export async function repairSequences(run: Run, names: Names): Promise<void> {
       [],
     )
   }
-}
-
-async function faultsOf(run: Run, counters: readonly Counter[]): Promise<readonly string[]> {
-  return (await run(behindSql(counters), [])).map(faultOf)
 }
 
 /** The table snapshot predates the sequence read, so concurrent writers cannot cause a false positive. */

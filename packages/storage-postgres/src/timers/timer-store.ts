@@ -8,7 +8,6 @@ import {
   timerLimits,
 } from '@litebus/core/internal'
 import { isUnknownSender, lastEndOf, mayBeElsewhere } from '../schema/current/senders.ts'
-import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
@@ -22,6 +21,7 @@ import { ms, timeOf } from '../sql/time-sql.ts'
 import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { readWithin } from '../transaction/read-within.ts'
+import { writeAlone } from '../transaction/write-alone.ts'
 import { KnownFronts } from './known-fronts.ts'
 import { createTakeDue } from './take-due.ts'
 import {
@@ -86,14 +86,14 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     textOf: GuardedText,
     prepared: Call | Promise<Call>,
     transaction: PostgresTransaction | undefined,
-    runAlone: (call: Call) => ReturnType<Run>,
+    runAlone: (call: Call) => Promise<string>,
   ): Promise<string> => {
     // `prepared` is only awaited further down. This avoids an unhandled rejection if it rejects before then.
     Promise.resolve(prepared).catch(() => undefined)
     const alone = async (): Promise<string> => {
       const given = await prepared
       await ready(read)
-      return String((await runAlone(given))[0]?.[0])
+      return runAlone(given)
     }
     if (transaction === undefined) return alone()
     const held = lateCalls.hold(transaction, { doing, atOnce: false })
@@ -114,13 +114,16 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
       held.release()
     }
   }
-  const writeAlone = async (run: Run, statement: GuardedText, given: Call): ReturnType<Run> => {
-    const [textOf, values] = binding.guard([statement, given.values], given.rows, 'own')
-    const rows = await run(textOf('true', `, ${standbyColumn}`), values)
-    const [[answer, standby] = []] = rows
-    if (mayBeRepeat(answer)) await awaitStandby(run, standby)
-    return rows
-  }
+  const writeOwn = (
+    terms: { readonly doing: string; readonly lock?: string },
+    statement: GuardedText,
+    given: Call,
+  ): Promise<string> =>
+    writeAlone(
+      database,
+      { ...terms, mayBeRepeat },
+      binding.guard([statement, given.values], given.rows, 'own'),
+    )
   const change = (
     textOf: GuardedText,
     prepared: Call | Promise<Call>,
@@ -128,9 +131,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   ): Promise<string> =>
     call(textOf, prepared, transaction, (given) => {
       const [key, contractName, tenantId] = given.values
-      return database.contended(
+      return writeOwn(
         { doing: `${doing} of ${String(contractName)}`, lock: JSON.stringify([key, contractName, tenantId]) },
-        (run) => writeAlone(run, textOf, given),
+        textOf,
+        given,
       )
     })
   const sql = {
@@ -189,9 +193,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     async trigger(given, transaction) {
       // A trigger is a request for a unique or debounced job, and normally just inserts a row. But while a
       // worker of an older version is running, the statement locks the job's timer instead. It may then have to
-      // wait for a transaction of the application, so it runs through `database.contended`.
+      // wait for a transaction of the application, which `writeAlone` allows for.
       const answers = await call(sql.trigger, andThen(given, triggerCall), transaction, (prepared) =>
-        database.contended({ doing }, (run) => writeAlone(run, sql.triggerAlone, prepared)),
+        writeOwn({ doing }, sql.triggerAlone, prepared),
       )
       const list = answers.split(',')
       return (await given).map((one, index) => readAnswer(String(list[index]), one))
