@@ -30,6 +30,7 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['output', async () => (await import('./bus/output-benchmark.ts')).outputBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
   ['saga', async () => (await import('./saga/saga-benchmark.ts')).sagaBenchmark],
+  ['workflows', async () => (await import('./workflows/workflows-benchmark.ts')).workflowsBenchmark],
   ['store', storeBenchmark],
   ['store-held', storeHeldBenchmark],
   ['store-backlog', storeBacklogBenchmark],

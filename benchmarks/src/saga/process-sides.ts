@@ -1,8 +1,8 @@
 /* A process of three durable steps with one insert each, started by eight callers. Both sides have default options. */
 import { randomUUID } from 'node:crypto'
 import { DBOS } from '@dbos-inc/dbos-sdk'
-import { createBus, defineWorkflow } from '@litebus/bus'
-import { defineContract, defineJob } from '@litebus/core'
+import { createBus } from '@litebus/bus'
+import { defineContract } from '@litebus/core'
 import { defineSaga, type SagaContext } from '@litebus/saga'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -41,32 +41,6 @@ export async function processSide(
   return {
     name: 'LiteBus',
     ...(await roundsOf(scope, connection, processes, (n) => bus.send(next, { id: randomUUID(), n }))),
-  }
-}
-
-/** One job, each of whose inserts commits with its checkpoint. */
-export async function workflowSide(
-  scope: AsyncDisposableStack,
-  connection: string,
-  processes: number,
-): Promise<Side> {
-  const contract = defineJob<number>({ name: 'process', version: 1 })
-  const storage = postgresStorage({ connection })
-  const handler = defineWorkflow({
-    contract,
-    storage,
-    async handle(n, { transactionalStep }) {
-      for (let done = 0; done < steps; done++)
-        await transactionalStep(`insert ${String(done)}`, async ({ transaction }) => {
-          await transaction.query(insertOne, [n * steps + done])
-        })
-    },
-  })
-  const bus = scope.use(createBus({ storage, handlers: [handler] }))
-  await bus.start()
-  return {
-    name: 'LiteBus steps',
-    ...(await roundsOf(scope, connection, processes, (n) => bus.send(contract, n))),
   }
 }
 

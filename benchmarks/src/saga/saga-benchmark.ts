@@ -1,12 +1,12 @@
 import type { Benchmark } from '../harness/benchmark.ts'
 import { compare, figures } from '../harness/compare.ts'
 import { measure, medianRatio } from '../harness/measure.ts'
-import { dbosSide, processSide, workflowSide } from './process-sides.ts'
+import { dbosSide, processSide } from './process-sides.ts'
 import { openSteps } from './step-sides.ts'
 
 /** `--keys` is the number of open instances in the second case. */
 export const sagaBenchmark: Benchmark = {
-  summary: 'saga step / transactional handler with one update; a saga and a job of three steps against DBOS',
+  summary: 'saga step / transactional handler with one update; a saga of three steps against DBOS',
   bar: 0.7,
   async run(context) {
     const messages = Number(context.options['messages'] ?? 3000)
@@ -32,12 +32,8 @@ export const sagaBenchmark: Benchmark = {
     await using scope = new AsyncDisposableStack()
     const processes = Math.ceil(messages / 3)
     const dbos = await dbosSide(scope, await context.createDatabase(), processes)
-    const compareWithDbos = async (open: typeof processSide) => {
-      await using own = new AsyncDisposableStack()
-      return figures(await compare(await open(own, await context.createDatabase(), processes), dbos, context))
-    }
-    const againstDbos = { bar: 2, ...(await compareWithDbos(processSide)) }
-    const stepsAgainstDbos = { bar: 1, ...(await compareWithDbos(workflowSide)) }
+    const saga = await processSide(scope, await context.createDatabase(), processes)
+    const againstDbos = { bar: 2, ...figures(await compare(saga, dbos, context)) }
     const { ratio, product, floor } = few
     return {
       ratio,
@@ -45,7 +41,7 @@ export const sagaBenchmark: Benchmark = {
       floor,
       unit: 'steps/s',
       runs: context.rounds,
-      details: { few, many, againstDbos, stepsAgainstDbos },
+      details: { few, many, againstDbos },
     }
   },
 }

@@ -1,7 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
 import { defineHandler, noTelemetry, retry, silentLogger, type SendReceipt } from '@litebus/core'
-import { publishBatch, sendBatch, type SendMiddleware } from '../src/index.ts'
+import { memoryStorage } from '@litebus/storage-memory'
+import { createBus, publishBatch, sendBatch, type SendMiddleware } from '../src/index.ts'
 import { createTestBus } from '../src/testing.ts'
 import { contractNamed, fixture } from './fixture.ts'
 
@@ -124,3 +125,52 @@ it('calls a fake once per entry', async () => {
   await sendBatch({ send }, job, [{ message: { n: 1 } }, { message: { n: 'two' } }])
   expect(send).toHaveBeenCalledTimes(2)
 })
+
+it.each<[string, object[], object?]>([
+  ['no options', [{}, {}]],
+  [
+    'options of the batch',
+    [{}, {}],
+    { tenantId: 'all', orderingKey: 'k', priority: 'low', afterMs: 0, headers: { a: '1' } },
+  ],
+  [
+    'options of the first entry alone',
+    [{ options: { tenantId: 'own', orderingKey: 'k', headers: { b: '2' } } }, {}],
+  ],
+  [
+    'both',
+    [{ options: { tenantId: 'own', headers: { b: '2' } } }, {}, { options: { tenantId: undefined } }],
+    { tenantId: 'all', headers: { a: '1' } },
+  ],
+  [
+    'a repeated key',
+    [
+      { options: { idempotency: { key: 'k', mode: 'keepFirst' } } },
+      {},
+      { options: { idempotency: { key: 'k', mode: 'keepFirst' } } },
+    ],
+  ],
+  ['an invalid option in a later entry', [{}, { options: { priority: 'highest' } }]],
+  ['an undefined option in a later entry', [{}, { options: { orderingKey: undefined } }]],
+  ['an undefined transaction', [{}, {}], { transaction: undefined }],
+])(
+  'stores or refuses a batch with %s as it would if each entry had to pass middleware',
+  async (_, entries, common = {}) => {
+    const outcomeWith = async (sendMiddleware: SendMiddleware[]) => {
+      await using bus = createBus({
+        storage: memoryStorage(),
+        sends: [job],
+        sendMiddleware,
+        logger: silentLogger,
+      })
+      const all = entries.map((entry, n) => ({ message: { n }, ...entry }))
+      const answer = await bus.sendBatch(job, all, common).then(
+        (receipts) => receipts.map(({ outcome }) => outcome),
+        (error: unknown) => (error as { code: string }).code,
+      )
+      const { records } = await bus.storage.inbox.query({})
+      return [answer, records.map(({ message }) => ({ ...message, id: 0, createdAt: 0 }))]
+    }
+    expect(await outcomeWith([])).toEqual(await outcomeWith([(_outgoing, next) => next()]))
+  },
+)
