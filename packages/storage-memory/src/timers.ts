@@ -1,7 +1,6 @@
 import { TransactionEndedError, type CancelOutcome, type Clock } from '@litebus/core'
 import type {
   JobRecord,
-  FireOptions,
   JobStore,
   MessageAppender,
   NewMessage,
@@ -13,7 +12,6 @@ import type {
   TimerInbox,
   TimerKey,
   TimerStore,
-  UnstartedRow,
 } from '@litebus/core/adapter'
 import {
   uuidV7,
@@ -24,23 +22,16 @@ import {
   andThen,
   appendTimers,
   createKeyedQueue,
-  defaultGroup,
   keyIdOf,
-  mergeTick,
   timerLimits,
 } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { askOtherPartitions, isActiveAfter } from './senders.ts'
+import { createFiring } from './timer-firing.ts'
 import { hasKey, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
-
-interface Taking extends FireOptions {
-  readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
-  /** Collects the rows of the ticks, for `appendTimers`. */
-  readonly tickRows: Map<string, readonly NewMessage[]>
-}
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
@@ -173,35 +164,7 @@ export function createMemoryTimers(
       calls.write(rerunMark.id, answer, transaction)
     return answer.found
   }
-  const findUnstarted = (rowIds: readonly string[]): UnstartedRow[] =>
-    rowIds.flatMap((id) => {
-      const row = state.byId.get(id)
-      return row?.place === 'queue' && row.attempts === 0 && row.wasReleased !== true
-        ? { id, group: row.message.group ?? defaultGroup }
-        : []
-    })
-  /** Marks a timer as fired, or advances its series. Returns the message to append. */
-  const take = (
-    { name, message, ...timer }: Timer & { readonly name: string; readonly message: NewMessage },
-    fired: { readonly at: number; readonly firingId: string },
-    { tickOf, onMerge, rowsOf, tickRows }: Taking,
-    transaction: OpenTransaction,
-  ): NewMessage | undefined => {
-    const { series, key = '' } = timer
-    if (series === undefined || tickOf === undefined) {
-      timers.write(name, { ...timer, ...fired, firedMessageId: message.id }, transaction)
-      return message
-    }
-    const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
-    const tick =
-      series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
-    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []), onMerge)
-    const tickIds = merged?.rowIds ?? timer.tickIds
-    timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
-    if (tick === undefined || !merged?.rows.length) return undefined
-    tickRows.set(tick.id, merged.rows)
-    return tick
-  }
+  const { take, findUnstarted } = createFiring(state, table)
   /** The committed timers, followed by the triggers that cannot be merged yet. */
   const stored = (): (readonly [string, Timer])[] => {
     triggers.merge()

@@ -65,7 +65,9 @@ describe.each(storageKinds)('in %s', (storageKind) => {
         handlers: [handlerOf(() => (isDown ? failWith(503) : void done++)), other],
         telemetry: {
           ...noTelemetry,
-          count: ({ name }) => void (counted += Number(name === 'litebus.outage.retries')),
+          count({ name }) {
+            counted += Number(name === 'litebus.outage.retries')
+          },
         },
       })
       await bus.send(call, 'a')

@@ -6,16 +6,8 @@
 import type { ErrorClass, HandlerContext } from '@litebus/core'
 import { executionOf, matchingKeys } from '@litebus/core/internal'
 import { classNamesOf } from './error-classes.ts'
-import {
-  classNamesKey,
-  errorLimits,
-  matchedKeysKey,
-  memberNamesOf,
-  peek,
-  statusOf,
-  type Marked,
-  type StoredError,
-} from './stored-error.ts'
+import { memberNamesOf, peek, statusOf } from './error-members.ts'
+import { classNamesKey, errorLimits, matchedKeysKey, type Marked, type StoredError } from './stored-error.ts'
 
 interface Identity extends StoredError {
   readonly classNames: readonly string[]

@@ -18,7 +18,8 @@ export type NamedErrors = Readonly<Record<string, ErrorClass | ErrorTest>>
 
 /** Tells a class from a test, which has a prototype too if it is declared with `function`. */
 export function isErrorClass(entry: ErrorClass | ErrorTest): entry is ErrorClass {
-  const { value, writable } = Object.getOwnPropertyDescriptor(entry, 'prototype') ?? {}
+  const { value, writable }: { readonly value?: unknown; readonly writable?: boolean } =
+    Object.getOwnPropertyDescriptor(entry, 'prototype') ?? {}
   if (typeof value !== 'object' || value === null) return false
   return writable === false || 'message' in value || Object.hasOwn(entry, Symbol.hasInstance)
 }

@@ -1,0 +1,58 @@
+/* What firing does to one timer. */
+import type { FireOptions, NewMessage, UnstartedRow } from '@litebus/core/adapter'
+import { defaultGroup, mergeTick } from '@litebus/core/internal'
+import type { AxisState } from './axis-state.ts'
+import type { Timer, TimerTable } from './timer-table.ts'
+import type { OpenTransaction } from './transaction.ts'
+
+interface Taking extends FireOptions {
+  readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
+  /** Collects the rows of the ticks, for `appendTimers`. */
+  readonly tickRows: Map<string, readonly NewMessage[]>
+}
+
+interface Firing {
+  /** See `TimerStore.findUnstarted`. */
+  readonly findUnstarted: (rowIds: readonly string[]) => UnstartedRow[]
+  /** Marks a timer as fired, or advances its series. Returns the message to append. */
+  readonly take: (
+    timer: Timer & { readonly name: string; readonly message: NewMessage },
+    fired: { readonly at: number; readonly firingId: string },
+    taking: Taking,
+    transaction: OpenTransaction,
+  ) => NewMessage | undefined
+}
+
+/** Creates the steps of a firing on the timers of one inbox. */
+export function createFiring(state: AxisState, table: TimerTable): Firing {
+  const { timers } = table
+  const findUnstarted = (rowIds: readonly string[]): UnstartedRow[] =>
+    rowIds.flatMap((id) => {
+      const row = state.byId.get(id)
+      return row?.place === 'queue' && row.attempts === 0 && row.wasReleased !== true
+        ? { id, group: row.message.group ?? defaultGroup }
+        : []
+    })
+  const take: Firing['take'] = (
+    { name, message, ...timer },
+    fired,
+    { tickOf, onMerge, rowsOf, tickRows },
+    transaction,
+  ) => {
+    const { series, key = '' } = timer
+    if (series === undefined || tickOf === undefined) {
+      timers.write(name, { ...timer, ...fired, firedMessageId: message.id }, transaction)
+      return message
+    }
+    const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
+    const tick =
+      series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
+    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []), onMerge)
+    const tickIds = merged?.rowIds ?? timer.tickIds
+    timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
+    if (tick === undefined || !merged?.rows.length) return undefined
+    tickRows.set(tick.id, merged.rows)
+    return tick
+  }
+  return { findUnstarted, take }
+}
