@@ -39,6 +39,8 @@ async function rowsOf(shop: Shop, write: () => Promise<string>) {
     for (const message of await messagesIn(shop, partition)) {
       const { id, body, sourceId, createdAt, ...row } = message
       if (before.has(id)) continue
+      // The CLI chooses the id of its job, and so gets this digest without a key too.
+      if (row.idempotencyKey === undefined) delete row.sortedDigest
       const clear = await cipherOf(encryption).decryptMessage(message, 'full')
       rows.push({
         ...row,
