@@ -3,7 +3,7 @@
 import { storedOf } from '@litebus/core/internal'
 
 /** Takes the place of a member that cannot be read or stored. */
-export const omitted: unique symbol = Symbol('omitted')
+export const omitted: unique symbol = Symbol.for('litebus.omittedMember')
 const maxMembers = 100
 const maxStatusLength = 200
 
