@@ -25,8 +25,8 @@ test.each(['postgres', 'mysql'] as const)(
     const ids = await released.run('service', env)
     const ended = {
       ...{ sleep: 'slept', backoff: 'shipped', signal: 'received', child: 'succeeded' },
-      // The second had already gone on with the outcome of its child.
-      ...{ 'failing child': 'refunded', 'failed child': 'failed' },
+      // The second had already compensated for its child.
+      ...{ 'failing child': 'refunded', 'failed child': 'refunded' },
     }
     const deadLetters = ['litebus.signal:paid', 'pack', 'pack']
     expect(JSON.parse(await current.run('service', { ...env, JOB_IDS: ids }))).toEqual([
