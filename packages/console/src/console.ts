@@ -34,6 +34,7 @@ const shape: OptionShape<ConsoleOptions> = {
   otherServices: 'any?',
   allowSend: 'boolean?',
   links: 'function?',
+  allowApplicationRole: 'any?',
   bus: 'any?',
   contracts: 'any?',
   places: 'any?',

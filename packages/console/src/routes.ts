@@ -2,17 +2,11 @@ import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
 import { confirmSend, sendPage } from './actions/send.ts'
-import {
-  confirmSignal,
-  confirmSignals,
-  signalPage,
-  signalPermissions,
-  signalsPage,
-} from './actions/signal.ts'
+import { confirmSignal, confirmSignals, signalPage, signalsPage } from './actions/signal.ts'
 import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
 import { auditPage } from './pages/audit.ts'
 import { blockedKeysPage } from './pages/blocked-keys.ts'
-import { causePage, deadLettersPage } from './pages/dead-letters.ts'
+import { deadLettersPage } from './pages/dead-letters.ts'
 import { groupsPage } from './pages/groups.ts'
 import { historyPage } from './pages/history.ts'
 import { changeLimits, limitsPage, resetLimits, resetLimitsPage } from './pages/limits.ts'
@@ -31,12 +25,12 @@ import { stallsPage } from './pages/stalls.ts'
 import { stepValuePage } from './pages/step-value.ts'
 import { workersPage } from './pages/workers.ts'
 import { workflowsPage } from './pages/workflows.ts'
-import { approveRedrive, planPage } from './redrive/plan.ts'
 import { progressPage, stopRedrive } from './redrive/progress.ts'
 import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
 import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
 import type { Redirect, Slots, View, Visit } from './visit.ts'
+import { stepChoicePage, stepChoiceRoute } from './actions/step-choice.ts'
 
 interface PageRoute {
   readonly needs: Permissions
@@ -73,12 +67,11 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['history', { needs: ['view'], render: historyPage }],
   ['search', { needs: ['view'], render: searchPage }],
   ['dead-letters', { needs: ['view'], render: deadLettersPage }],
-  ['cause', { needs: ['view'], render: causePage }],
   ['message', { needs: ['view'], render: messagePage }],
   ['payload', { needs: ['payloads'], render: payloadPage }],
   ['step-value', { needs: ['payloads'], render: stepValuePage }],
-  ['signal', { needs: signalPermissions, render: signalPage }],
-  ['signals', { needs: signalPermissions, render: signalsPage }],
+  ['signal', { needs: permissionsFor('signal'), render: signalPage }],
+  ['signals', { needs: permissionsFor('signal'), render: signalsPage }],
   ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
   ['workers', { needs: ['view'], render: workersPage }],
   ['schedules', { needs: ['view'], render: schedulesPage }],
@@ -87,7 +80,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['audit', { needs: ['view'], render: auditPage }],
   ['progress', { needs: ['view'], render: progressPage }],
   ['send', { needs: ['act'], render: sendPage }],
-  ['redrive', { needs: ['act'], render: planPage }],
+  [stepChoiceRoute, { needs: permissionsFor('rerun'), render: stepChoicePage }],
   ['pause', { needs: ['act'], render: (visit) => pausePage('pause', visit) }],
   ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
   ['limits', { needs: ['act'], render: limitsPage }],
@@ -112,9 +105,8 @@ export const slotRoutes: ReadonlyMap<string, SlotRoute> = new Map<string, SlotRo
 
 /** POST routes by the `page` parameter. */
 export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
-  ['redrive', { needs: ['act'], perform: approveRedrive }],
-  ['signal', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
-  ['signals', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
+  ['signal', { needs: permissionsFor('signal'), maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
+  ['signals', { needs: permissionsFor('signal'), maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
   ['send', { needs: ['act'], maxBodyBytes: maxCorrectionBytes, perform: confirmSend }],
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],

@@ -6,6 +6,7 @@ import { isPartitioned, watched, type WatchedPartitions } from './partitions.ts'
 import { createRuns, type Runs } from './redrive/runs.ts'
 import { ReplayRuns } from './replay/runs.ts'
 import type { Access, ConsoleService } from './types.ts'
+import { consoleWords } from './ui/words.ts'
 
 /** A service of the console. */
 export interface Service {
@@ -35,11 +36,10 @@ export function openService(
   allowSend: boolean,
 ): OpenService {
   const view = isPartitioned(given) ? watched(given.storage) : undefined
-  const options = { ...given, ...shared, ...(view && { storage: view.storage }) }
+  const options = { ...given, ...shared, words: consoleWords, ...(view && { storage: view.storage }) }
   const { contracts = [] } = options
   const withoutErrorTexts = createOperations({ ...options, hideErrorTexts: true })
-  // All users can follow a redrive.
-  const runs = createRuns({ deadLetters: withoutErrorTexts.deadLetters, ...shared })
+  const runs = createRuns(shared)
   return {
     name,
     operations: createOperations(options),

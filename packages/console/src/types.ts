@@ -30,7 +30,7 @@ export interface Access {
 }
 
 /** One of the `otherServices`. It shares only the logger and the clock of the console. */
-export type ConsoleService = Omit<OperationsOptions, 'logger' | 'clock' | 'hideErrorTexts'>
+export type ConsoleService = Omit<OperationsOptions, 'logger' | 'clock' | 'hideErrorTexts' | 'words'>
 
 /** What the option `links` knows of a message. Minor releases may add members. */
 export interface LinkedMessage {
@@ -69,7 +69,10 @@ export interface MessageLink {
 }
 
 /** Options of {@link createConsole}. */
-export interface ConsoleOptions<Context = unknown> extends Omit<OperationsOptions, 'hideErrorTexts'> {
+export interface ConsoleOptions<Context = unknown> extends Omit<
+  OperationsOptions,
+  'hideErrorTexts' | 'words'
+> {
   /** The name of the service of `storage`. Required with `otherServices`. @defaultValue none */
   readonly service?: string | undefined
   /** More services by name. A search follows messages through all that the user may view. @defaultValue none */

@@ -21,9 +21,29 @@ const longestSelection = 500
 export function withSelection<T extends { readonly approval: Approval }>(
   options: T,
   { request }: RedrivePlan,
+  selection: object = {},
 ): T {
-  const { groups: causes, handlerGroups, contracts, tenants, orderingKeys, errors, from, before } = request
-  const subject = subjectOf({ causes, handlerGroups, contracts, tenants, orderingKeys, errors, from, before })
+  const {
+    groups: cause,
+    handlerGroups: group,
+    contracts: contract,
+    tenants: tenant,
+    orderingKeys: orderingKey,
+    errors: error,
+    from,
+    before,
+  } = request
+  const subject = subjectOf({
+    cause,
+    group,
+    contract,
+    tenant,
+    orderingKey,
+    error,
+    from,
+    before,
+    ...selection,
+  })
   const { approval } = options
   // The guard refuses a blank reason.
   if (subject === '' || !approval.reason.trim()) return options

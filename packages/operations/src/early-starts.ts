@@ -2,15 +2,11 @@
 import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
 import { portionsOf, stepWaitOf, type Family } from '@litebus/processing/internal'
 import { askFamilies } from './families/family.ts'
-import { isDenial, noteOnOmitted } from './families/notes.ts'
+import { isDenial } from './families/denial.ts'
+import { note, noteOnCount, noteOnIds, type Note } from './notes/note.ts'
 import type { Context } from './options.ts'
-import {
-  describeUnselected,
-  filtersOf,
-  select,
-  type ChangeFilters,
-  type Selector,
-} from './selection/select-messages.ts'
+import { filtersOf, type ChangeFilters } from './selection/select-messages.ts'
+import { type Selection } from './selection/resolve.ts'
 
 /** The most jobs with steps that are examined in one store. */
 const maxJobs = 100_000
@@ -21,25 +17,28 @@ interface Jobs {
   readonly withBackoff: ReadonlySet<string>
 }
 
-const howToEndDelays = "To start them early, pass why: 'delayed' (--why delayed)"
-
 /** Whether its sender or handler has chosen the time for which a message waits, if it waits for a time at all. */
 function isBeforeItsTime(message: MessageSummary, now: number): boolean {
   return message.state === 'awaiting' && Number(message.dueAt) > now && stepWaitOf(message) === undefined
 }
 
 /** Selects the messages of a `runNow`. A filter alone ends only backoffs. A delay ends by id, or with `why: 'delayed'`. */
-export async function selectEarlyStarts(context: Context, change: MessageChange): Promise<ChangeFilters> {
-  const { why, ...criteria }: Selector = change.filter
+export async function selectEarlyStarts(
+  context: Context,
+  change: Pick<MessageChange, 'action' | 'axis'>,
+  selection: Selection,
+): Promise<ChangeFilters> {
+  const { why, ids, state = 'awaiting' } = selection
   const endsDelays = why === 'delayed'
-  if (!endsDelays && (criteria.ids !== undefined || (criteria.state ?? 'awaiting') !== 'awaiting'))
-    return filtersOf(context, change)
+  if (!endsDelays && (ids !== undefined || ![state].flat().includes('awaiting')))
+    return filtersOf(context, change, selection)
   const { now } = await context.timers.state()
   let delayed = 0
   // A message has only its most urgent reason, so `why` would miss one that is delayed and also paused or without a worker.
-  const found = await select(
+  const found = await filtersOf(
     context,
-    { ...criteria, axis: change.axis, why: endsDelays ? undefined : why },
+    change,
+    { ...selection, why: endsDelays ? undefined : why },
     (message) => {
       const isDelayed = isBeforeItsTime(message, now)
       if (endsDelays) return isDelayed || stepWaitOf(message) !== undefined
@@ -47,22 +46,9 @@ export async function selectEarlyStarts(context: Context, change: MessageChange)
       return !isDelayed && (message.state === 'retryScheduled' || stepWaitOf(message) !== undefined)
     },
   )
-  const count = found.batches.flat().length
-  return {
-    filters: found.batches.map((ids) => ({ ids, state: criteria.state })),
-    count,
-    gaps: [
-      ...describeUnselected([found]),
-      ...noteOnOmitted(
-        count === 0 ? 0 : delayed,
-        `they are only delayed, and have not failed. ${howToEndDelays}`,
-      ),
-    ],
-    refusal:
-      count === 0 && delayed > 0
-        ? `expected messages in a backoff, found only ${String(delayed)} whose sender or handler has chosen a later time. ${howToEndDelays}`
-        : undefined,
-  }
+  return found.count === 0
+    ? { ...found, refusal: noteOnCount('noBackoff', delayed)[0] }
+    : { ...found, omitted: [...found.omitted, ...noteOnCount('onlyDelayed', delayed)] }
 }
 
 /** Counts the delays and backoffs that the changes of a `runNow` would end. `count` is the number of their messages. */
@@ -70,7 +56,7 @@ export async function noteOnEarlyStarts(
   context: Context,
   changes: readonly MessageChange[],
   count: number,
-): Promise<string[]> {
+): Promise<Note[]> {
   let backoffs = await countRetrying(context, changes)
   let waiting = 0
   const besideWaits: string[] = []
@@ -96,22 +82,19 @@ export async function noteOnEarlyStarts(
   // Messages may become due between the counts.
   const delayed = Math.max(0, count - backoffs - waiting)
   return [
-    `Delayed messages that start early: ${String(delayed)}. Their sender or handler has chosen a later time.`,
-    `Backoffs that end early: ${String(Math.max(0, backoffs))}. The message or step makes its next attempt now.`,
-    besideWaits.length > 0 &&
-      `Workflows that retry a step while another branch waits: ${String(besideWaits.length)}. Their ids ${besideWaits.length > 20 ? 'include' : 'are'} ${besideWaits.slice(0, 20).join(', ')}.`,
-    waiting > 0 &&
-      `Workflows that go on waiting: ${String(waiting)}. Their function runs again, but their sleeps and other waits do not end.`,
-    !isComplete &&
-      'Some workflows that only wait may be counted as delays or backoffs, because there are too many workflows to examine, or because this database role may not read steps.',
-  ].filter((note) => note !== false)
+    { code: 'delaysEnd', count: delayed },
+    { code: 'backoffsEnd', count: Math.max(0, backoffs) },
+    ...noteOnIds('retriesBesideWait', besideWaits),
+    ...noteOnCount('waitsGoOn', waiting),
+    ...(isComplete ? [] : [note('waitsUncounted')]),
+  ]
 }
 
 async function countRetrying({ work }: Context, changes: readonly MessageChange[]): Promise<number> {
   const state = 'retryScheduled'
   let count = 0
   for (const change of changes)
-    if ((change.filter.state ?? state) === state)
+    if ([change.filter.state ?? state].flat().includes(state))
       count += await work.preview({ ...change, filter: { ...change.filter, state } })
   return count
 }

@@ -2,6 +2,8 @@ export type {
   BlockedKey,
   BoundedCount,
   ControlChange,
+  Effect,
+  Effects,
   ErasureCounts,
   ErasureSelection,
   Finding,
@@ -23,7 +25,7 @@ export type {
   PastFailure,
   WorkCount,
 } from '@litebus/core/adapter'
-export type { ScheduleState, Stall, WaitReason } from '@litebus/processing/internal'
+export type { MessageAction, ScheduleState, Stall, WaitReason } from '@litebus/processing/internal'
 export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
@@ -56,7 +58,21 @@ export type {
 } from './types.ts'
 export type { Operations } from './operations-type.ts'
 export { actionPermissions } from './actions/actions.ts'
-export type { Action, ActionApproval, ActionPlan, ActionResult } from './actions/types.ts'
+export type {
+  Action,
+  ActionApproval,
+  ActionPlan,
+  ActionProgress,
+  ActionResult,
+  ActionSummary,
+  Bounds,
+  RedriveSelection,
+} from './actions/types.ts'
+export { describeNote } from './notes/describe.ts'
+export type { Note, NoteCode } from './notes/note.ts'
+export { RefusedActionError } from './notes/refusal.ts'
+export type { Choice, ChoiceName, Words } from './notes/words.ts'
+export type { DeadLetters } from './redrives/dead-letters.ts'
 export type { SagaCriteria, SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
 export type {
   ExplainedMessage,
@@ -64,10 +80,19 @@ export type {
   HeldKey,
   HistoryRequest,
   MessageSelection,
+  MessagesRequest,
   ScheduleOverview,
 } from './service-types.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
-export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
+export type {
+  AuditCriteria,
+  Criteria,
+  FailureCriteria,
+  KeyCriteria,
+  State,
+  TimerCriteria,
+  Why,
+} from './selection/criteria.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'
 export type { StepSummary } from './types.ts'
 export type { RerunRequest } from './reruns.ts'

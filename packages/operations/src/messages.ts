@@ -10,32 +10,33 @@ import {
   definedOptions,
   isUuid,
   cancelledByOperator,
-  defaultGroup,
   isAbortedStep,
   keyOfGroupCopy,
   streamTopic,
 } from '@litebus/core/internal'
 import {
-  type WaitReason,
+  actionsFor,
   describeDeadLetter,
   isFinalFailure,
   isWorkflow,
   laterSteps,
   readSituation,
-  reasonOf,
   repairOf,
+  type WaitReason,
 } from '@litebus/processing/internal'
 import { axes, readRequest } from './arguments.ts'
 import { splitReason } from './audit.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
-import { inEachStore } from './partitions/each-store.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
-import { isDenial } from './families/notes.ts'
+import { note } from './notes/note.ts'
 import { withStepIds } from './workflows/step-ids.ts'
 import { readJobRecord, readStepRecords } from './inbox-reads.ts'
+import { readLineages } from './selection/resolve.ts'
+import { explain } from './overviews.ts'
+import { skippedAmong } from './skipped-letters.ts'
 
 const shown = { limit: 100 }
 
@@ -85,18 +86,6 @@ export async function findMessages(
   return found.items.length > 0 || normalized === text ? found : search(normalized)
 }
 
-/** The row of a handler group stores its idempotency key with a prefix, which names the first group that had the handler. */
-async function readLineages(context: Context): Promise<string[]> {
-  const found = await inEachStore(context, async ({ storage }) => {
-    const { subscriptions, lineages = [] } = await storage.subscriptions.read()
-    return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
-  }).catch((error: unknown) => {
-    if (isDenial(context, error)) return []
-    throw error
-  })
-  return [...new Set([defaultGroup, ...found.flat()])]
-}
-
 /** Collects what is known about a message. */
 export async function explainMessage(
   context: Context,
@@ -115,14 +104,21 @@ export async function explainMessage(
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const situation = await readSituation(context)
-  const reason = await reasonOf(current, situation)
+  const isSkipped = (await skippedAmong(context, axis, [current])).has(id)
+  const { reason } = await explain(current, situation, { isSkipped })
   const steps = await readStepRecords(context, axis, id)
   const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
+  const failure = isOfWorkflow ? explainFinalFailure(steps, current.message, reason) : {}
+  // After a wait has timed out, a redrive helps if the failure had another cause.
+  const finalStep = failure.timedOutWait === undefined ? failure.rerunFrom : undefined
+  const hasWaitedForSignal = steps.some(({ signals }) => signals !== undefined)
   return definedOptions<MessageDetails>({
     message: current.message,
     timing: current.timing,
     reason,
-    ...(isOfWorkflow && { isWorkflow: true, ...explainFinalFailure(steps, current.message, reason) }),
+    allowedActions: actionsFor({ ...current, reason, finalStep, hasWaitedForSignal }),
+    ...(isOfWorkflow && { isWorkflow: true }),
+    ...failure,
     ...(current.workflow?.isCleaningUp === true && { isCleaningUp: true }),
     actions: (await work.actions(id, shown)).map(({ item }) => item).filter((one) => one.axis === axis),
     pastFailures: (await work.pastFailures(axis, id, shown)).map(({ item }) => item),

@@ -9,7 +9,6 @@ import type {
   WorkCount,
 } from '@litebus/core/adapter'
 import type { Stall } from '@litebus/processing/internal'
-import type { Redrive } from '@litebus/redrive'
 import type { Actions } from './actions/types.ts'
 import type { AlarmOperations } from './alarms.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
@@ -17,7 +16,7 @@ import type { ErasureOperations } from './erasure-types.ts'
 import type { LimitOperations } from './limits.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations } from './sagas.ts'
-import type { Criteria, FailureCriteria, TimerCriteria } from './selection/criteria.ts'
+import type { Criteria, FailureCriteria, TimerCriteria, KeyCriteria } from './selection/criteria.ts'
 import type { ListQueries } from './selection/list-queries.ts'
 import type { SendQueries } from './sends/types.ts'
 import type {
@@ -27,6 +26,8 @@ import type {
   HistoryRequest,
   MessageSelection,
   ScheduleOverview,
+  MessagesRequest,
+  WithContract,
 } from './service-types.ts'
 import type {
   ActivityPoint,
@@ -43,6 +44,7 @@ import type {
   Workers,
 } from './types.ts'
 import type { StepQueries } from './workflows/step-queries.ts'
+import { type DeadLetters } from './redrives/dead-letters.ts'
 
 /** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
 export interface Operations
@@ -70,7 +72,7 @@ export interface Operations
   /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
   payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
   /** Lists the blocked ordering keys of inbox and outbox. */
-  blockedKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'why'>): Promise<Page<BlockedKey>>
+  blockedKeys(page?: PageRequest & KeyCriteria): Promise<Page<BlockedKey>>
   /** Lists the running buses and the handler groups. */
   workers(): Promise<Workers>
   /** Lists pending timers, earliest first, optionally those of one business key. */
@@ -89,20 +91,22 @@ export interface Operations
   /** Checks the installation. A healthy one has no findings. */
   doctor(): Promise<readonly Finding[]>
   /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */
-  readonly deadLetters: Redrive
+  readonly deadLetters: DeadLetters
   /** Why the guard would refuse to change the dead letters of inbox and outbox, with the remedy; otherwise undefined. */
   redriveRefusal(): Promise<string | undefined>
   /** The work that is not expected to finish without help. `doctor` includes it. */
   stalls(): Promise<readonly Stall[]>
   /** Lists messages with their reasons, oldest first; succeeded ones newest first. */
-  messages(request?: MessageSelection & PageRequest): Promise<Page<ExplainedMessage>>
+  messages<TPayload = unknown>(
+    request?: WithContract<MessagesRequest, TPayload>,
+  ): Promise<Page<ExplainedMessage<TPayload>>>
   /** The 100 largest counts of the selected messages. Each `name` is a value for that field of a selection. By `step`, those without one are left out. */
   counts(
     by: 'state' | 'group' | 'contract' | 'tenant' | 'step',
-    selection?: MessageSelection,
+    selection?: WithContract<MessageSelection>,
   ): Promise<readonly WorkCount[]>
   /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
-  heldKeys(page?: PageRequest & Omit<Criteria, 'encryptionKey' | 'step'>): Promise<Page<HeldKey>>
+  heldKeys(page?: PageRequest & KeyCriteria & Pick<Criteria, 'why'>): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */
   groups(axis?: Axis): Promise<readonly GroupOverview[]>
   /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */

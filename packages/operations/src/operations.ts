@@ -3,7 +3,7 @@ import { findProblems, skipsDeadLetters } from '@litebus/processing/internal'
 import { intervals, pointsOf } from './activity.ts'
 import { axes, readRequest } from './arguments.ts'
 import { createAudit } from './audit.ts'
-import { createDeadLetters } from './dead-letters.ts'
+import { createDeadLetters } from './redrives/dead-letters.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
 import { readPage, type List } from './pages.ts'
@@ -23,10 +23,16 @@ import { createSagaOperations } from './sagas.ts'
 import { countMessages, listMessages } from './selection/select-messages.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
 import { readOverview } from './overview.ts'
-import { readPayload } from './payload.ts'
+import { readPayload, withPayloads } from './payload.ts'
 import { createListQueries } from './selection/list-queries.ts'
 import { createSendQueries } from './sends/sends.ts'
 import { createStepQueries } from './workflows/step-queries.ts'
+import {
+  type ExplainedMessage,
+  type MessageSelection,
+  type MessagesRequest,
+  type WithContract,
+} from './service-types.ts'
 
 const minuteMs = 60_000
 
@@ -46,7 +52,7 @@ function operationsOf(context: Context): Operations {
   const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
   return {
     ...deadLetters,
-    ...createActions(context, () => deadLetters.redriveRefusal()),
+    ...createActions(context),
     ...createAudit(context),
     ...createListQueries(context),
     ...createSendQueries(context),
@@ -60,12 +66,18 @@ function operationsOf(context: Context): Operations {
     ...createAlarmOperations(context),
     ...createSagaOperations(context),
     stalls: () => stallsOf(context),
-    async messages(request = {}) {
-      const { axis, limit, after, ...filter } = readRequest('messages', request)
-      return listMessages(context, axis, filter, { limit, after })
+    async messages<TPayload>(request: WithContract<MessagesRequest, TPayload> = {}) {
+      const { axis, limit, after, withPayload, ...filter } = readRequest(
+        'messages',
+        request as MessagesRequest,
+      )
+      const page = await listMessages(context, axis, filter, { limit, after })
+      const named = typeof request.contract === 'object' ? request.contract : undefined
+      const items = withPayload === true ? await withPayloads(context, page.items, named) : page.items
+      return { ...page, items: items as readonly ExplainedMessage<TPayload>[] }
     },
     async counts(by, selection = {}) {
-      const { axis, ...filter } = readRequest('counts', { ...selection, by })
+      const { axis, ...filter } = readRequest('counts', { ...(selection as MessageSelection), by })
       return countMessages(context, axis, filter, by)
     },
     encryptionKeys: () => keysInUse(work),
@@ -128,7 +140,9 @@ function operationsOf(context: Context): Operations {
           [(range) => store.timers(wanted, range, true)],
           page,
           ({ dueAt }) => dueAt.getTime(),
-          (timer) => matches(page, { ...timer, at: timer.dueAt, keyIds: [timer.encryptionKey] }),
+          (timer) =>
+            timer.key.includes(page.keyContains ?? '') &&
+            matches(page, { ...timer, at: timer.dueAt, keyIds: [timer.encryptionKey] }),
         )
       const found = await search(key)
       return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())

@@ -20,10 +20,11 @@ import { withHiddenErrors } from './hidden-errors.ts'
 import { combine } from './partitions/combine.ts'
 import { fanOut, type FanOut, type Reach } from './partitions/fan-out.ts'
 import type { OperationsStorage, SingleStorage } from './storage.ts'
+import { apiWords, type Words } from './notes/words.ts'
 
 /** Options of {@link createOperations}. */
 export interface OperationsOptions {
-  /** `bus.storage`, or a storage on the service's schema. To redrive, it must not connect as the application's user. */
+  /** `bus.storage`, or a storage on the service's schema. To redrive, it must not connect as the application's user, unless `allowApplicationRole` is set. */
   readonly storage: OperationsStorage
   /** Validate the payloads of corrections, signals and new jobs. @defaultValue none: only their JSON syntax is checked */
   readonly contracts?: readonly MessageContract<unknown>[]
@@ -36,12 +37,16 @@ export interface OperationsOptions {
   readonly places?: readonly DeadLetterPlace[]
   /** The application's users, which may not redrive or purge. @defaultValue the database users of the running buses */
   readonly credentials?: Credentials
+  /** Lets the application's own database role redrive, purge and repeat work, as `bus.storage` does on a page of the application. @defaultValue false */
+  readonly allowApplicationRole?: boolean
   /** The user of `storage`, if it cannot report one itself. @defaultValue none */
   readonly principal?: string
   /** The `encryption` of the bus, to read payloads and error texts, and to correct payloads. @defaultValue none */
   readonly encryption?: EncryptionOptions
   /** Hides the error texts of `storage`, and refuses to search them: for callers who may not read payloads. @defaultValue false */
   readonly hideErrorTexts?: boolean
+  /** How errors and warnings name choices and options. @defaultValue as this API does */
+  readonly words?: Words
   /** Where log lines go. @defaultValue warnings and errors go to the console */
   readonly logger?: Logger
   /** The clock. @defaultValue the clock of the machine */
@@ -53,6 +58,7 @@ export interface Context<TStorage extends OperationsStorage = OperationsStorage>
   readonly storage: TStorage
   readonly contracts: readonly MessageContract<unknown>[]
   readonly places: readonly DeadLetterPlace[]
+  readonly words: Words
   readonly logger: Logger
   readonly clock: Clock
   readonly store: TStorage['operations']
@@ -89,7 +95,9 @@ const shape: OptionShape<OperationsOptions> = {
   bus: 'any?',
   places: optional.kind('list?', []),
   credentials: { members: ['application'], optional: true },
+  allowApplicationRole: optional.kind('boolean?', false),
   principal: 'text?',
+  words: optional.any(apiWords),
   encryption: encryptionRule,
   hideErrorTexts: optional.kind('boolean?', false),
   logger: optional.logger,

@@ -1,6 +1,7 @@
-import type { Axis, WorkItem } from '@litebus/core/adapter'
+import type { Axis, WorkCount, WorkItem } from '@litebus/core/adapter'
 import { pauseOf, contractOfScope } from '@litebus/core/internal'
 import {
+  actionsFor,
   canHandle,
   isServedBy,
   processorsOf,
@@ -15,21 +16,34 @@ import { axes, readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
-import { factsOf, matches, type Criteria } from './selection/criteria.ts'
+import { factsOf, matches, type Criteria, type KeyCriteria } from './selection/criteria.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
 import type { Page, PageRequest } from './types.ts'
 
-/** Adds its reason to a message. */
-export async function explain(item: WorkItem, situation: Situation): Promise<ExplainedMessage> {
+/** Adds its reason and its actions to a message. */
+export async function explain(
+  item: WorkItem,
+  situation: Situation,
+  { isSkipped = false }: { readonly isSkipped?: boolean } = {},
+): Promise<ExplainedMessage> {
+  const found = await reasonOf(item, situation)
+  const reason = isSkipped && found ? { ...found, isSkipped, text: skippedText } : found
   return {
     message: item.message,
-    reason: await reasonOf(item, situation),
+    reason,
+    allowedActions: actionsFor({ ...item, reason }),
     ...(item.keyId !== undefined && { encryptionKey: item.keyId }),
   }
 }
 
+const skippedText =
+  'An operator has skipped it, so its work may have been done by hand. It blocks nothing. A redrive takes it only by its id.'
+
 /** Lists the held keys of the inbox, and then those of the outbox. */
-export async function listHeldKeys(context: Context, given: PageRequest & Criteria): Promise<Page<HeldKey>> {
+export async function listHeldKeys(
+  context: Context,
+  given: PageRequest & KeyCriteria & Pick<Criteria, 'why'>,
+): Promise<Page<HeldKey>> {
   const request = readRequest('heldKeys', given)
   const situation = await readSituation(context)
   const keyOf = async ({ count, ...item }: WorkItem & { readonly count: number }): Promise<HeldKey> =>
@@ -65,6 +79,8 @@ export async function listGroups(
     work.timings(axis),
     store.instances(),
   ])
+  const failed = await work.count(axis, { state: 'parked', parked: 'failed' }, 'group')
+  const cancelled = await work.count(axis, { state: 'parked', parked: 'cancelled' }, 'group')
   const pauses =
     axis === 'inbox'
       ? (await control.pauses()).filter(({ group }) => contractOfScope(group) === undefined)
@@ -72,6 +88,7 @@ export async function listGroups(
   const changes = axis === 'inbox' ? await control.limits.current() : []
   const subscriptions = axis === 'inbox' ? await storage.subscriptions.list() : []
   const names = new Set([
+    ...[...failed, ...cancelled].map(({ name }) => name),
     ...[...loads, ...pauses, ...changes, ...subscriptions].flatMap(({ group }) => group ?? []),
     ...instances.flatMap(({ groups = [], processors = [] }) =>
       axis === 'inbox' ? groups : processors.filter((one) => one.axis === axis).map(({ group }) => group),
@@ -80,6 +97,8 @@ export async function listGroups(
   return [...names].sort().map((group) => {
     const processors = processorsOf(instances, { axis, group })
     const pause = pauseOf(pauses, group)
+    const countIn = (counts: readonly WorkCount[]): number =>
+      counts.find(({ name }) => name === group)?.count ?? 0
     const sum = timings.find(({ name }) => name === group)
     return {
       ...(loads.find((load) => load.group === group) ?? {
@@ -103,7 +122,9 @@ export async function listGroups(
           maxRunMs: sum.maxRunMs,
         },
       }),
-      perMinute: rates.find(({ name }) => name === group)?.count ?? 0,
+      parked: countIn(failed),
+      cancelled: countIn(cancelled),
+      perMinute: countIn(rates),
       ...(axis === 'inbox'
         ? limitStatusOf(group, instances, changes)
         : { limits: processors.at(-1)?.limits }),

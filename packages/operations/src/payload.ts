@@ -1,10 +1,11 @@
-import type { StoredMessage } from '@litebus/core'
+import { InvalidOperationError, type StoredMessage, type MessageContract } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { isUuid } from '@litebus/core/internal'
+import { isUuid, createContractRegistry } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import { readJobRecord, readOutput } from './inbox-reads.ts'
 import type { Context } from './options.ts'
 import type { MessagePayload } from './types.ts'
+import { type ExplainedMessage } from './service-types.ts'
 
 /** Reads the parts of a message that may contain personal data. */
 export async function readPayload(
@@ -48,4 +49,34 @@ async function decryptPayload(
   )
   const failed = parts.find((part) => part.status === 'rejected')
   return failed === undefined ? payload : { ...payload, decryptionError: (failed.reason as Error).message }
+}
+
+/** Adds its decoded payload to each message of a list that has a readable one. */
+export async function withPayloads(
+  context: Context,
+  items: readonly ExplainedMessage[],
+  named: MessageContract<unknown> | undefined,
+): Promise<ExplainedMessage[]> {
+  if (context.hideErrorTexts === true)
+    throw new InvalidOperationError('expected the permission for payloads to list them, found hideErrorTexts')
+  const contracts = named === undefined ? context.contracts : [named]
+  const registry = createContractRegistry(contracts)
+  const decode = async (stored: StoredMessage): Promise<unknown> => {
+    const { contractName: name, contractVersion: version } = stored
+    const { body } = (await context.cipher.decryptMessage(stored, 'brief')) ?? stored
+    const known = contracts.some((one) => one.name === name)
+      ? registry
+      : createContractRegistry([{ name, version }])
+    return (await known.decode(name, version, body)).message
+  }
+  const decoded: ExplainedMessage[] = []
+  for (const item of items) {
+    const { axis, id, partition } = item.message
+    // Partitions can share an id.
+    const read = ({ storage }: Context): ReturnType<typeof storage.inbox.get> => storage[axis].get(id)
+    const [record] = (await context.partitioned?.each.within(partition).all(read)) ?? [await read(context)]
+    const [payload] = record?.payload === 'stored' ? await Promise.allSettled([decode(record.message)]) : []
+    decoded.push(payload?.status === 'fulfilled' ? { ...item, payload: payload.value } : item)
+  }
+  return decoded
 }

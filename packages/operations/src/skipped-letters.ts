@@ -2,37 +2,54 @@
  * Finds the dead letters that an operator has skipped. A store only knows that a dead letter does not block its key, which also holds
  * for a failure that a saga has been told of. The audit tells the two apart, whichever release has made the skip.
  */
-import type { Axis, ListPosition } from '@litebus/core/adapter'
+import type { Axis, ListPosition, WorkItem } from '@litebus/core/adapter'
 import { cancelledByOperator, controlRetentionMs } from '@litebus/core/internal'
 import { portionsOf } from '@litebus/processing/internal'
-import type { DeadLetter, DeadLetterPlace } from '@litebus/redrive'
+import type { DeadLetter } from '@litebus/redrive'
 import type { Context } from './options.ts'
+import { isDenial } from './families/denial.ts'
 
 const batchesPerRead = 100
 
-/** Adds the skips to the place of a store. */
-export function withSkips(context: Context, axis: Axis, place: DeadLetterPlace): DeadLetterPlace {
-  return {
-    ...place,
-    open: async (...given) => ({
-      ...(await place.open(...given)),
-      skippedOf: (letters) => skippedOf(context, axis, letters),
-    }),
-  }
-}
-
-async function skippedOf(
-  { store: { work }, clock }: Context,
+/** The ids of those dead letters of a place that an operator has skipped. */
+export async function skippedOf(
+  context: Context,
   axis: Axis,
   letters: readonly DeadLetter[],
 ): Promise<ReadonlySet<string>> {
-  const keyed = letters.filter(
-    ({ orderingKey, failure }) => orderingKey !== undefined && failure.code !== cancelledByOperator.code,
-  )
-  const deadSince = new Map<string, number>()
+  const keyed = letters.filter(({ orderingKey }) => orderingKey !== undefined)
+  const items: WorkItem[] = []
   for (const ids of portionsOf(keyed.map(({ messageId }) => messageId)))
-    for (const { item } of await work.browse(axis, { ids, state: 'parked' }, { limit: ids.length }))
-      if (item.isSetAside === true) deadSince.set(item.message.id, Number(item.message.endedAt))
+    for (const { item } of await context.work.browse(axis, { ids, state: 'parked' }, { limit: ids.length }))
+      items.push(item)
+  return readSkips(context, axis, items)
+}
+
+/** The same for the messages of a list. A role may be allowed to list messages, but not to read the audit. */
+export function skippedAmong(
+  context: Context,
+  axis: Axis,
+  items: readonly WorkItem[],
+): Promise<ReadonlySet<string>> {
+  return readSkips(context, axis, items).catch((error: unknown) => {
+    if (isDenial(context, error)) return new Set()
+    throw error
+  })
+}
+
+async function readSkips(
+  { work, clock }: Context,
+  axis: Axis,
+  items: readonly WorkItem[],
+): Promise<ReadonlySet<string>> {
+  const deadSince = new Map(
+    items
+      .filter(
+        ({ isSetAside, message }) =>
+          isSetAside === true && message.failures.at(-1)?.code !== cancelledByOperator.code,
+      )
+      .map(({ message }) => [message.id, Number(message.endedAt)]),
+  )
   // The audit no longer says why such an old one is set aside.
   const skipped = new Set(
     [...deadSince].flatMap(([id, at]) => (at < clock.now() - controlRetentionMs ? id : [])),

@@ -1,6 +1,6 @@
 import type { MessageSummary, StepRecord } from '@litebus/core/adapter'
 import { definedOptions, abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
-import { isDenial } from './families/notes.ts'
+import { isDenial } from './families/denial.ts'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { isRetryingStep } from './selection/criteria.ts'
@@ -100,6 +100,7 @@ function summaryOf(
     error,
     waitsFor: children?.unfinished[0],
     children: children?.listed,
+    childCount: step.children?.length,
     signals: state === 'waiting' ? step.signals : undefined,
     attempts: (isFirstSuccess ? undefined : step.attemptLog)?.map(({ failureCode, ...times }) => ({
       startedAt: new Date(times.startedAt),

@@ -10,7 +10,7 @@ import type {
   SearchField,
   Timing,
 } from '@litebus/core/adapter'
-import type { WaitReason } from '@litebus/processing/internal'
+import type { WaitReason, MessageAction } from '@litebus/processing/internal'
 
 /** Selects one page of a list. */
 export interface PageRequest {
@@ -104,6 +104,8 @@ export interface MessageDetails {
   readonly message: MessageSummary
   /** Why it is unfinished; absent if it has succeeded. */
   readonly reason?: WaitReason
+  /** The actions that apply to it. The plan of one may still ask for a choice, and the database role may be refused. */
+  readonly allowedActions: readonly MessageAction[]
   /** Present if it has succeeded under a release that records it. */
   readonly timing?: Timing
   /**
@@ -172,6 +174,8 @@ export interface StepSummary {
   readonly error?: string
   /** Up to ten of its retained child jobs, those without a result first. */
   readonly children?: readonly MessageSummary[]
+  /** The number of all its child jobs. */
+  readonly childCount?: number
   /** Whether it has stored a value. */
   readonly hasValue?: boolean
 }

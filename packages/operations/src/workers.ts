@@ -122,7 +122,5 @@ async function requireContract({ store, control, storage }: Context, contract: s
   if (known.includes(contract)) return
   for (const axis of axes)
     if ((await store.work.browse(axis, { contract }, { limit: 1 })).length === 1) return
-  throw new ArgumentError(
-    `expected a contract of this service, found ${contract}: litebus messages --count-by contract lists them`,
-  )
+  throw new ArgumentError(`expected a contract of this service, found ${contract}: check its name`)
 }

@@ -15,6 +15,8 @@ export interface BatchParts {
   readonly redriveId: string
   readonly target?: string | undefined
   readonly clock: Clock
+  /** The letter ids of the approved dead letters. Any other moves as a relative. @defaultValue all are approved */
+  readonly selected?: ReadonlySet<string>
 }
 
 /**
@@ -116,7 +118,7 @@ async function writeResults(
 }
 
 function auditWriter(
-  { audit, approval, redriveId, clock }: BatchParts,
+  { audit, approval, redriveId, clock, selected }: BatchParts,
   targetOf: (letter: DeadLetter) => string | undefined,
 ): WriteStep {
   return async (step, lines) => {
@@ -135,6 +137,7 @@ function auditWriter(
         messageId,
         groupId: groupIdOf(letter),
         step,
+        ...(selected?.has(letterId) === false && { isRelative: true }),
         ...(destination === undefined ? {} : { target: destination }),
         ...(outcome === undefined ? {} : { outcome }),
       }

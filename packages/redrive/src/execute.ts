@@ -83,11 +83,14 @@ export async function redriveGroups(
   const order = new KeyOrder(
     presentLetters(parts.open, parts.history).filter((letter) => approved.has(letter)),
   )
-  const moveBatch = familyMover(parts, async (batch) => {
-    await parts.limiter.take(batch.length, parts.signal)
-    parts.signal?.throwIfAborted()
-    parts.guard(batch)
-  })
+  const moveBatch = familyMover(
+    { ...parts, selected: new Set(all.map(({ letterId }) => letterId)) },
+    async (batch) => {
+      await parts.limiter.take(batch.length, parts.signal)
+      parts.signal?.throwIfAborted()
+      parts.guard(batch)
+    },
+  )
   const runs = new Map(
     groups.map((group) => [group, redriveGroup(group, { ...parts, order, all, moveBatch })]),
   )
@@ -106,7 +109,7 @@ export async function redriveGroups(
 
 /** What to do about messages that have failed again, `final` of them in a step that stays failed. */
 function adviceOn(failedAgain: number, final: number): string {
-  const rerun = `no redrive repeats the failed step of ${String(final)}, so rerun those from a step (rerun --from-step)`
+  const rerun = `no redrive repeats the failed step of ${String(final)}, so rerun those from a step`
   const advice = [...(final < failedAgain ? ['fix the cause'] : []), ...(final > 0 ? [rerun] : [])]
   return `${advice.join('; ')}, then redrive the rest`
 }

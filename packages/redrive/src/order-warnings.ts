@@ -12,7 +12,7 @@ export function orderWarnings(
     open,
     history,
   }: { readonly place: DeadLetterPlace; readonly open: OpenPlace; readonly history: History },
-): readonly string[] {
+): { readonly overtaking: number; readonly warnings: readonly string[] } {
   const keyed = new Set(chosen.filter(({ orderingKey }) => orderingKey !== undefined))
   const queued = open.letters.filter((letter) => !history.isGone(letter))
   const ordered = presentLetters(open, history)
@@ -36,5 +36,5 @@ export function orderWarnings(
       `if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key${open.isMoreUncertain === true ? '' : ': if possible, raise the limit to the length of the queue'}`,
     )
   }
-  return warnings
+  return { overtaking, warnings }
 }

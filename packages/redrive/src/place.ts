@@ -26,7 +26,7 @@ export interface Move {
 export interface Relatives {
   /** The reasons why some may be redriven only with `alone`, by message id. */
   refusals(letters: readonly DeadLetter[]): Promise<ReadonlyMap<string, string>>
-  /** Counts the other messages that a request changes, and explains its consequences. */
+  /** Counts the other messages that a request changes. */
   describe(
     letters: readonly DeadLetter[],
     request: RedriveRequest,
@@ -34,7 +34,6 @@ export interface Relatives {
     readonly count: number
     /** How many of them are dead letters that are redriven. */
     readonly revived?: number
-    readonly notes: readonly string[]
   }>
   /** Calls `move` with these dead letters and those that return with them, in the order in which they have to move. */
   along(
@@ -93,6 +92,8 @@ export interface OpenPlace {
   removedOf?(letterIds: readonly string[]): Promise<readonly string[]>
   /** The message ids of those that an operator has skipped. Present for inbox and outbox in `@litebus/operations`. */
   skippedOf?(letters: readonly DeadLetter[]): Promise<ReadonlySet<string>>
+  /** Set if an operator has asked for the cancelled messages among `letters`, so that a redrive takes them. */
+  readonly takesCancelled?: boolean
   /** Present for the inbox in `@litebus/operations`. */
   readonly relatives?: Relatives
   /** Releases the held dead letters. */

@@ -10,6 +10,8 @@ import type { OpenPlace } from './place.ts'
 export interface RefusedLetter {
   /** The letter. */
   readonly letter: DeadLetter
+  /** Why, for programs. With `parent`, only `alone` would move it. */
+  readonly code: 'noBody' | 'noTarget' | 'failedAgain' | 'redrivenOften' | 'parent'
   /** Why, and what would help. */
   readonly reason: string
 }
@@ -38,6 +40,10 @@ export interface RedrivePlan {
   readonly refused: readonly RefusedLetter[]
   /** Total number of refused dead letters. */
   readonly refusedCount: number
+  /** Their numbers by code. */
+  readonly refusedCounts: Readonly<Partial<Record<RefusedLetter['code'], number>>>
+  /** Dead letters that would overtake an earlier one of their ordering key; absent if there are none. */
+  readonly overtakingCount?: number
   /** Dead letters that were read and may move, but exceed `maxCount`; absent if there are none. */
   readonly omittedCount?: number
   /** Messages that an operator has cancelled, and that stay since no id or cause selects them; absent if there are none. */
@@ -81,30 +87,40 @@ export function presentLetters(
 
 /** Splits the matching dead letters of a place into chosen and refused ones. */
 export async function selectLetters(
-  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself' | 'relatives' | 'skippedOf'>,
+  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself' | 'relatives' | 'skippedOf' | 'takesCancelled'>,
   history: History,
   { request, redriveId }: { readonly request: RedriveRequest; readonly redriveId: string },
 ): Promise<Selection> {
   const { target, forPurge = requestDefaults.forPurge, maxRedrives = requestDefaults.maxRedrives } = request
   const refusals =
     forPurge || request.alone === true ? undefined : await open.relatives?.refusals(open.letters)
-  const reasonOf = (letter: DeadLetter): string | undefined => {
+  const refusalOf = (letter: DeadLetter): [code: RefusedLetter['code'], reason: string] | undefined => {
     if (forPurge) return undefined
     if (letter.reference !== undefined)
-      return `it was parked without its body: publish the record ${letter.reference} again, then purge this letter`
+      return [
+        'noBody',
+        `it was parked without its body: publish the record ${letter.reference} again, then purge this letter`,
+      ]
     const destination = open.targetOf(letter, target)
-    if (destination === undefined) {
-      return target === undefined
-        ? 'its origin is unknown: name a target'
-        : `it cannot go to ${target}: a store can only requeue its messages in place`
-    }
-    if (open.isItself(destination)) return `it would come back to ${letter.place}: name another target`
+    if (destination === undefined)
+      return [
+        'noTarget',
+        target === undefined
+          ? 'its origin is unknown: name a target'
+          : `it cannot go to ${target}: a store can only requeue its messages in place`,
+      ]
+    if (open.isItself(destination))
+      return ['noTarget', `it would come back to ${letter.place}: name another target`]
     const isBack = letter.redriveId === redriveId || history.stepOf(letter.letterId, redriveId) === 'settled'
-    if (isBack) return 'it failed again after this redrive: start a new redrive for it'
+    if (isBack) return ['failedAgain', 'it failed again after this redrive: start a new redrive for it']
     const redrives = history.redrivesOfMessage(letter.messageId, redriveId)
-    return redrives >= maxRedrives
-      ? `it was redriven ${String(redrives)} times before: fix the cause, then raise maxRedrives`
-      : refusals?.get(letter.messageId)
+    if (redrives >= maxRedrives)
+      return [
+        'redrivenOften',
+        `it was redriven ${String(redrives)} times before: fix the cause, then raise maxRedrives`,
+      ]
+    const ofParent = refusals?.get(letter.messageId)
+    return ofParent === undefined ? undefined : ['parent', ofParent]
   }
   const chosen: DeadLetter[] = []
   const refused: RefusedLetter[] = []
@@ -112,11 +128,11 @@ export async function selectLetters(
   const skippedIds = leavesSkipped(request) ? await open.skippedOf?.(matching) : undefined
   let [cancelled, skipped] = [0, 0]
   for (const letter of matching) {
-    const reason = reasonOf(letter)
-    if (isCancelled(letter) && leavesCancelled(request)) cancelled += 1
+    const refusal = refusalOf(letter)
+    if (isCancelled(letter) && leavesCancelled(request) && open.takesCancelled !== true) cancelled += 1
     else if (skippedIds?.has(letter.messageId) === true) skipped += 1
-    else if (reason === undefined) chosen.push(letter)
-    else refused.push({ letter, reason })
+    else if (refusal === undefined) chosen.push(letter)
+    else refused.push({ letter, code: refusal[0], reason: refusal[1] })
   }
   return { chosen, refused, cancelled, skipped, matching }
 }

@@ -182,6 +182,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       let [count, omittedCount, cancelledCount, skippedCount, relatives, revivedRelatives] = [
         0, 0, 0, 0, 0, 0,
       ]
+      let overtakingCount = 0
       const unmatched = new Set(request.messageIds)
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
@@ -202,7 +203,6 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const family = await open.relatives?.describe(chosen, request)
           relatives += family?.count ?? 0
           revivedRelatives += family?.revived ?? 0
-          notes.push(...(family?.notes ?? []))
           const cancelled = passed + selection.cancelled
           cancelledCount += cancelled
           if (cancelled > 0) notes.push(`${place.name}: ${String(cancelled)} ${stayCancelled}`)
@@ -212,7 +212,12 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
-          const warnings = request.forPurge === true ? [] : orderWarnings(chosen, { place, open, history })
+          const { overtaking, warnings } = orderWarnings(request.forPurge === true ? [] : chosen, {
+            place,
+            open,
+            history,
+          })
+          overtakingCount += overtaking
           for (const warning of warnings) notes.push(`${place.name}: ${warning}`)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
           const old = chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
@@ -246,6 +251,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
         ...(unmatched.size === 0 ? {} : { unmatchedIds: [...unmatched] }),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
+        refusedCounts: Object.fromEntries(
+          [...Map.groupBy(refused, ({ code }) => code)].map(([code, { length }]) => [code, length]),
+        ),
+        ...(overtakingCount > 0 && { overtakingCount }),
         cutOff,
         ...(uncertain.length > 0 && { uncertain }),
         notes,
@@ -317,7 +326,7 @@ function inAll({ total }: OpenPlace): string {
 
 const mayHideOthers =
   'it may have others behind those that were read, since it shows one dead letter of each ordering key at a time'
-const stayCancelled = 'cancelled messages are left out: to revive them, select their ids or their cause'
+const stayCancelled = 'cancelled messages are left out: to redrive them, select their ids or their cause'
 const staySkipped =
   'dead letters that an operator has skipped are left out, since their work may have been done by hand: to redrive them, select their ids'
 

@@ -1,10 +1,19 @@
 import type { Clock } from '@litebus/core'
-import type { ActionRecord, ErasureSelection, Listed, TracedErasure, WorkStore } from '@litebus/core/adapter'
-import { controlRetentionMs } from '@litebus/core/internal'
+import type {
+  ActionRecord,
+  Effects,
+  ErasureSelection,
+  Listed,
+  TracedErasure,
+  WorkStore,
+} from '@litebus/core/adapter'
+import { controlRetentionMs, effectsOfBatches, selectedIn } from '@litebus/core/internal'
 import { inRange } from './list-range.ts'
 
 /** The audit of actions. */
-export interface ActionLog extends Pick<WorkStore, 'actions' | 'wholeActions'> {
+export interface ActionLog extends Pick<WorkStore, 'actions' | 'wholeActions' | 'effectsOf' | 'changedBy'> {
+  /** The number of selected messages that an action has changed. */
+  readonly selectedBy: (actionId: string | undefined) => number
   readonly audit: (record: Omit<ActionRecord, 'at'>, erasure?: TracedErasure) => void
   /** The ids that the erasures of a selection have recorded. */
   readonly erasedBy: (selection: ErasureSelection) => string[]
@@ -19,11 +28,19 @@ interface Batch {
 const nameOf = ({ tenant, orderingKey, correlationId, ids, encryptionKey }: ErasureSelection): string =>
   JSON.stringify([tenant, orderingKey, correlationId, ids?.toSorted(), encryptionKey])
 
+const effectsIn = (records: readonly ActionRecord[]): Effects | undefined =>
+  effectsOfBatches(records.map((record) => ({ ...record, count: record.messageIds.length })))
+
 /** Creates an empty audit. */
 export function createActionLog(clock: Clock): ActionLog {
   let batches: Batch[] = []
   let position = 0
+  const recordsOf = (id: string | undefined): ActionRecord[] =>
+    batches.flatMap(({ actionId, listed }) => (id !== undefined && actionId === id ? listed.item : []))
   return {
+    selectedBy: (id) => selectedIn(effectsIn(recordsOf(id))),
+    effectsOf: (id) => Promise.resolve(effectsIn(recordsOf(id))),
+    changedBy: (id) => Promise.resolve(recordsOf(id).flatMap(({ messageIds }) => messageIds)),
     audit({ actionId, ...record }, erasure) {
       batches = batches.filter(({ listed }) => clock.now() - listed.item.at.getTime() < controlRetentionMs)
       const item = { ...record, at: new Date(clock.now()) }
@@ -48,7 +65,11 @@ export function createActionLog(clock: Clock): ActionLog {
           const ids = all.flatMap(({ listed }) => listed.item.messageIds)
           const first = all[0]?.listed
           if (first === undefined) return []
-          return { ...first, item: { ...first.item, messageIds: ids.slice(0, 1000), count: ids.length } }
+          const effects = effectsIn(all.map(({ listed }) => listed.item)) ?? {}
+          return {
+            ...first,
+            item: { ...first.item, messageIds: ids.slice(0, 1000), count: ids.length, effects },
+          }
         },
       )
       return inRange(actions, range)

@@ -65,7 +65,7 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
     predecessor: first === row ? undefined : summarize(first),
     owner: isHeld(row, now) ? row.lease?.owner : undefined,
     readyMs: row.place === 'queue' ? now - readyAt(row) : undefined,
-    isSetAside: row.isSetAside === true,
+    isSetAside: row.place === 'dead' && (row.isSetAside === true || row.isKeyReleased === true),
     keyId,
     ...(row.timing && { timing: row.timing }),
     ...(outcomeKeyId !== undefined && { outcomeKeyId }),

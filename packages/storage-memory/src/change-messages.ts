@@ -1,12 +1,12 @@
 import type { MessageChange } from '@litebus/core/adapter'
-import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
+import { cancelledByOperator, selectionOfChange } from '@litebus/core/internal'
 import { requeueRow } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
-import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
 import { sentDigestOf, isHeld, type Row } from './row.ts'
 import { wait } from './settle.ts'
 import { endBackoffs, resetSteps, storeCancellation } from './step-cascades.ts'
+import { selectRows } from './select-rows.ts'
 
 const isWaiting = (row: Row): boolean => row.place === 'queue' && row.lease === undefined
 
@@ -21,9 +21,7 @@ const appliesTo: Readonly<Record<MessageChange['action'], (row: Row, now: number
 
 /** The rows to which a change applies, by sequence. */
 export function changedRows(state: AxisState, change: MessageChange, now: number): Row[] {
-  return selectWork(state, filterOfChange(change), now).filter(
-    (row) => row.createdAt <= (change.storedBy?.getTime() ?? Infinity) && appliesTo[change.action](row, now),
-  )
+  return selectRows(state, selectionOfChange(change), now).filter((row) => appliesTo[change.action](row, now))
 }
 
 /** Applies a change to some of its {@link changedRows}. */

@@ -1,5 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { ActionNote, RerunStore, Rewind, StepRecord } from '@litebus/core/adapter'
+import { effectsOfRewind } from '@litebus/core/internal'
 import type { ActionLog } from './action-log.ts'
 import { requeue } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
@@ -33,7 +34,14 @@ export function rewind(parts: FamilyParts, source: Row, change: Rewind, note: Ac
   requeue(state, { filter: { ids: requeued }, limit: requeued.length }, now)
   const messageIds = [...requeued, ...cancelled]
   if (messageIds.length > 0)
-    audit({ ...note, action: 'runNow', rerunId: rerun.rerunId, axis: 'inbox', messageIds })
+    audit({
+      ...note,
+      action: 'runNow',
+      rerunId: rerun.rerunId,
+      axis: 'inbox',
+      messageIds,
+      effects: effectsOfRewind(change, messageIds),
+    })
   signal.raise()
   return true
 }

@@ -2,7 +2,7 @@ import type { DeadLetterCause } from '@litebus/core/adapter'
 import { defaultGroup, errorContains, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { outcomeOfRow } from './outcomes.ts'
-import { currentStepOf, stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, isCancelledByOperator, stateOf, tenantOf, type Row } from './row.ts'
 
 /** The selected rows, by sequence. */
 export function selectRows(state: AxisState, selection: RowSelection, now: number): Row[] {
@@ -53,6 +53,17 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     among(selection.tenants, tenantOf(row)) &&
     among(selection.groups, message.group ?? defaultGroup) &&
     among(selection.orderingKeys, message.orderingKey) &&
+    among(selection.idempotencyKeys, message.idempotencyKey) &&
+    (selection.correlationId ?? message.correlationId) === message.correlationId &&
+    (selection.causationId ?? message.causationId) === message.causationId &&
+    (selection.parked === undefined ||
+      place !== 'dead' ||
+      isCancelledByOperator(row) === (selection.parked === 'cancelled')) &&
+    within(
+      place === 'queue' ? createdAt : Math.max(createdAt, endedAt),
+      undefined,
+      selection.unchangedSince,
+    ) &&
     (selection.step === undefined || currentStepOf(row)?.name === selection.step) &&
     (selection.outcome === undefined || outcomeOfRow(row, now) === selection.outcome) &&
     (failureCode === undefined || failure?.code === failureCode) &&

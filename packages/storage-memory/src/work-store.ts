@@ -11,13 +11,7 @@ import type {
   WorkFilter,
   WorkStore,
 } from '@litebus/core/adapter'
-import {
-  auditedAction,
-  auditedIds,
-  cancelledByOperator,
-  isNewestFirst,
-  timerOfSaga,
-} from '@litebus/core/internal'
+import { auditOfChange, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import {
@@ -67,7 +61,7 @@ export function createMemoryWork({
   transactions,
   workflows,
 }: Parts): WorkStore & { readonly reruns: RerunStore; readonly families: FamilyStore } {
-  const { audit, erasedBy, ...actionLists } = createActionLog(clock)
+  const { audit, erasedBy, selectedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
     change: ServiceChange,
@@ -164,7 +158,9 @@ export function createMemoryWork({
       'filter' in change
         ? changedRows(axes[change.axis].state, change, clock.now()).length
         : Number((await changeService(change, true)) !== undefined),
-    changeMessages(change, note, { limit, after }) {
+    changeMessages(change, note, { limit: most, after, total = Infinity }) {
+      const limit = Math.min(most, total - selectedBy(note.actionId))
+      if (limit <= 0) return Promise.resolve({ ids: [] })
       const { axis, action } = change
       const { state, signal } = axes[axis]
       const sign = isNewestFirst(change) ? -1 : 1
@@ -174,10 +170,9 @@ export function createMemoryWork({
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
-      if (ids.length > 0)
-        audit({ ...note, action: auditedAction(change), axis, messageIds: auditedIds(change, ids) })
       signal.raise()
       const cleaningUp = action === 'cancel' ? rows.filter(cleansUp).map(({ message }) => message.id) : []
+      if (ids.length > 0) audit({ ...note, ...auditOfChange(change, { ids, cleaningUp }) })
       return Promise.resolve({
         ids,
         ...(cleaningUp.length > 0 && { cleaningUp }),

@@ -1,5 +1,6 @@
 import type { Approval, GroupReport, RedrivePlan, RedriveReport } from '@litebus/redrive'
 import { paceDefaults } from '@litebus/redrive/internal'
+import { countedFor } from '@litebus/operations/internal'
 import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
@@ -178,6 +179,6 @@ export async function purge(
     tellInterrupted(error, terminal, { count: purged, verb: 'deleted' })
   })
   if (last === undefined) return false
-  terminal.out(json ? toJson({ purged }) : `${String(purged)} dead letters deleted.`)
+  terminal.out(json ? toJson({ purged }) : `${countedFor('redrive', purged)} deleted.`)
   return coversAll(last, terminal) && purged === planned && hasAllIds
 }

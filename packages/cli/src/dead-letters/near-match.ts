@@ -1,15 +1,17 @@
 import type { RedrivePlan } from '@litebus/redrive'
 import { maxLimit } from '@litebus/redrive/internal'
-import { quoted } from '../command-line.ts'
+import { type MessageSelection } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/internal'
+import { dashed, quoted } from '../command-line.ts'
 import type { Terminal } from '../terminal.ts'
 import { filterOf, spellingsOf, type ActOptions } from './options.ts'
-import { narrowed } from './stored-criteria.ts'
 import { isStore, type OpenTool } from './tool.ts'
+import { UsageError } from '../usage-error.ts'
 
 type Filter = ReturnType<typeof filterOf>
 
 const flags = {
-  groups: 'group',
+  groups: 'cause',
   handlerGroups: 'handler-group',
   contracts: 'contract',
   tenants: 'tenant',
@@ -22,8 +24,22 @@ export async function resolveFilter(
   options: ActOptions,
   tool: OpenTool,
   terminal: Terminal,
-): Promise<Filter> {
-  return narrowed(await nearestFilter(options, tool, terminal), options, tool, terminal)
+): Promise<Filter & { readonly selection?: MessageSelection }> {
+  const filter = await nearestFilter(options, tool, terminal)
+  const { why, payload, encryptionKey, correlationId, idempotencyKey } = options
+  const selection = definedOptions<MessageSelection>({
+    why,
+    payload,
+    encryptionKey,
+    correlationId,
+    idempotencyKey,
+  })
+  if (Object.keys(selection).length === 0) return filter
+  if (tool.operations === undefined || !(filter.places ?? tool.places.map(({ name }) => name)).every(isStore))
+    throw new UsageError(
+      `expected the inbox or outbox with --${dashed(Object.keys(selection)[0] ?? '')}, found another place: pass --place inbox, or --outbox`,
+    )
+  return { ...filter, selection }
 }
 
 /** The ids of a command that select none of the dead letters of its plan, in any spelling, nor as those of senders. */
@@ -85,7 +101,7 @@ async function nearestFilter(
   const meant = Object.entries({
     key: near.orderingKeys,
     message: near.messageIds,
-    group: near.groups,
+    cause: near.groups,
     error: near.errors,
   })
     .flatMap(([flag, values = []]) => values.map((value) => `--${flag} ${quoted(value)}`))

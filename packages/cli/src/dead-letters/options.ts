@@ -7,7 +7,11 @@ import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The command-line options that select dead letters. */
-export interface LetterOptions extends Pick<MessageSelection, 'payload' | 'why' | 'encryptionKey'> {
+export interface LetterOptions extends Pick<
+  MessageSelection,
+  'payload' | 'why' | 'encryptionKey' | 'correlationId' | 'idempotencyKey'
+> {
+  readonly cause?: readonly string[]
   readonly group?: readonly string[]
   readonly handlerGroup?: readonly string[]
   readonly error?: readonly string[]
@@ -43,6 +47,7 @@ export interface ActOptions extends LetterOptions {
 /** Converts the options to a filter, and prints how their times were read. */
 export function filterOf(
   {
+    cause,
     handlerGroup,
     error,
     key,
@@ -58,11 +63,17 @@ export function filterOf(
   }: LetterOptions,
   terminal: Terminal,
 ): DeadLetterFilter & { readonly limit?: number } {
+  const former = group?.find((name) => /^[0-9a-f]{8}$/u.test(name))
+  if (former !== undefined)
+    throw new UsageError(
+      `expected --group to name a handler group, found ${former}, which looks like a cause: pass it as --cause, or else as --handler-group`,
+    )
+  const handlerGroups = handlerGroup ?? group
   return {
-    ...(handlerGroup === undefined ? {} : { handlerGroups: handlerGroup }),
+    ...(handlerGroups === undefined ? {} : { handlerGroups }),
     ...(error === undefined ? {} : { errors: error }),
     ...(key === undefined ? {} : { orderingKeys: key }),
-    ...(group === undefined ? {} : { groups: group }),
+    ...(cause === undefined ? {} : { groups: cause }),
     ...(place === undefined ? {} : { places: place }),
     ...(contract === undefined ? {} : { contracts: contract }),
     ...(tenant === undefined ? {} : { tenants: tenant }),

@@ -52,7 +52,7 @@ export function groupTable(
   return table(
     rows,
     [
-      { title: 'group', value: ({ groupId }) => groupId },
+      { title: 'cause', value: ({ groupId }) => groupId },
       { title: 'place', value: ({ place }) => place },
       ...(rows.some(({ place, origin }) => origin !== place)
         ? [{ title: 'origin', value: ({ origin }: { origin: string }) => origin }]
@@ -65,7 +65,7 @@ export function groupTable(
       { title: 'oldest', value: ({ oldest }) => sinceOf(oldest) },
       { title: 'newest', value: ({ newest }) => sinceOf(newest) },
       { title: 'attempts', value: ({ attempts }) => attempts },
-      { title: 'group redrives', value: ({ redrives }) => redrives },
+      { title: 'redrives', value: ({ redrives }) => redrives },
       ...(withTargets
         ? [
             {
@@ -85,7 +85,7 @@ export function reportTable(rows: readonly GroupReport[], terminal: Terminal): s
   return table(
     rows,
     [
-      { title: 'group', value: ({ groupId }) => groupId },
+      { title: 'cause', value: ({ groupId }) => groupId },
       { title: 'planned', value: ({ chosen }) => chosen },
       { title: 'moved', value: ({ moved }) => moved },
       { title: 'completed', value: ({ completed }) => completed },

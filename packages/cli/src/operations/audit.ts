@@ -1,4 +1,4 @@
-import { definedOptions, isUuid } from '@litebus/core/internal'
+import { definedOptions, isUuid, selectedIn } from '@litebus/core/internal'
 import type {
   ActionRecord,
   AuditCriteria,
@@ -6,7 +6,7 @@ import type {
   MessageDetails,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry, describeLimits } from '@litebus/operations/internal'
+import { nameOfEntry, describeLimits, totalOf } from '@litebus/operations/internal'
 import { dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'
@@ -15,7 +15,9 @@ import type { SelectionOptions } from './selection.ts'
 import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
 
 type Entry = Omit<AuditEntry, 'action'> &
-  Partial<Pick<ActionRecord, 'subject' | 'messageIds' | 'partition'>> & { readonly action: string }
+  Partial<Pick<ActionRecord, 'subject' | 'messageIds' | 'partition' | 'effects'>> & {
+    readonly action: string
+  }
 
 /** Ids that are listed for one redrive. */
 const mostIds = 1000
@@ -64,6 +66,11 @@ export async function audit(
         { title: 'of', value: subjectOf },
         partitionColumn((row) => row),
         { title: 'messages', value: ({ count }) => count ?? '-' },
+        {
+          title: 'relatives',
+          value: ({ effects = {} }) => totalOf(effects) - selectedIn(effects) || '',
+          isOptional: true,
+        },
         { title: 'by', value: ({ actor }) => actor },
         { title: 'reason', value: ({ reason }) => reason },
       ],

@@ -1,16 +1,17 @@
 import { pausedContractsOf } from '@litebus/core/internal'
-import type { MessageSelection, PageRequest, Operations, WorkCount } from '@litebus/operations'
-import { describeGaps } from '@litebus/operations/internal'
+import type { MessageSelection, PageRequest, Operations, WorkCount, KeyCriteria } from '@litebus/operations'
+import { noteOnGaps, stateNames } from '@litebus/operations/internal'
 import { countCell } from '../count-cell.ts'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
 import { limitColumns } from './limits.ts'
-import { explainedColumns, stateNames } from './message-columns.ts'
+import { explainedColumns } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
 import { unknownHandlerName } from './steps.ts'
 import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
+import { said } from '../words.ts'
 
 type Field = Parameters<Operations['counts']>[0]
 
@@ -50,7 +51,7 @@ export async function messages(
     const extent = next === undefined ? 'to the end' : `as far as ${timeOf(coverage.reached)}`
     for (const line of [
       `Searched ${String(coverage.examined)} messages, ${extent}.`,
-      ...describeGaps(coverage),
+      ...noteOnGaps(coverage).map(said),
     ])
       invocation.terminal.err(line)
   }
@@ -64,13 +65,13 @@ export async function messages(
       `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, activity: 'retry' }), ...invocation.scope })}`,
     )
   if (
-    selection.why === 'cancelled' &&
+    [selection.state, selection.why].includes('cancelled') &&
     selection.outcome === undefined &&
     selection.axis === 'inbox' &&
     !invocation.json
   )
     invocation.terminal.err(
-      `This lists only what an operator has set aside. For all cancelled jobs: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: undefined, outcome: 'cancelled' }), ...invocation.scope })}`,
+      `This lists only what an operator has cancelled, and a redrive can still run. For all cancelled jobs: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: undefined, outcome: 'cancelled' }), ...invocation.scope })}`,
     )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)
@@ -117,7 +118,7 @@ async function countAtNoStep(
 /** Prints the ordering keys in which messages wait for another. */
 export async function heldKeys(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
   const { operations, options, terminal } = invocation
-  const criteria = criteriaOf(options, terminal)
+  const criteria = criteriaOf(options, terminal) as KeyCriteria
   const page = await fullPage(options, (range) => operations.heldKeys({ ...criteria, ...range }))
   printPage(invocation, page, {
     columns: [
@@ -152,6 +153,7 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         { title: 'waiting', value: (row) => countCell(row.awaiting, row) },
         { title: 'running', value: (row) => countCell(row.leased, row) },
         { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
+        { title: 'dead letters', value: ({ parked }) => parked },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
         { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
         ...limitColumns,

@@ -1,19 +1,10 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
-import { whyOf } from '@litebus/operations/internal'
+import { whyOf, stateNames } from '@litebus/operations/internal'
 import { stepWaitOf } from '@litebus/processing/internal'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
-
-/** The name of each state in tables and options. */
-export const stateNames: Readonly<Record<MessageSummary['state'], string>> = {
-  awaiting: 'waiting',
-  leased: 'running',
-  retryScheduled: 'retrying',
-  succeeded: 'succeeded',
-  parked: 'dead letter',
-}
 
 /** The outcomes that the state alone would hide. */
 const outcomeNames: Partial<Record<MessageOutcome, string>> = {

@@ -5,6 +5,7 @@ import type {
   MessagePayload,
   MessageSummary,
   PageRequest,
+  KeyCriteria,
 } from '@litebus/operations'
 import { nameOfEntry } from '@litebus/operations/internal'
 import { commandLine, dashed } from '../command-line.ts'
@@ -55,7 +56,7 @@ export async function find(invocation: Invocation<FindRequest>): Promise<void> {
 /** Prints the blocked keys. */
 export async function blockedKeys(invocation: Invocation<SelectionOptions & PageRequest>): Promise<void> {
   const { operations, options, terminal } = invocation
-  const criteria = criteriaOf(options, terminal)
+  const criteria = criteriaOf(options, terminal) as KeyCriteria
   const page = await fullPage(options, (range) => operations.blockedKeys({ ...criteria, ...range }))
   const [first] = page.items
   const advice = first === undefined || invocation.json ? '' : await adviceOnKey(invocation, first.blockedBy)

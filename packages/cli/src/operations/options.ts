@@ -3,6 +3,7 @@ import { createOperations, type Operations, type OperationsOptions } from '@lite
 import { loadEncryption } from '../load-encryption.ts'
 import { credentialsOf } from '../settings.ts'
 import type { Invocation } from './invocation.ts'
+import { cliWords } from '../words.ts'
 
 /** Opens the operations API for a command. */
 export async function openOperations(
@@ -12,6 +13,7 @@ export async function openOperations(
   return createOperations({
     storage,
     logger: silentLogger,
+    words: cliWords,
     ...credentialsOf(settings),
     ...(await loadEncryption(settings)),
     ...more,

@@ -1,5 +1,6 @@
-import type { Action, ActionApproval, ActionPlan, ActionResult } from '@litebus/operations'
+import type { Action, ActionPlan } from '@litebus/operations'
 import type { Command } from 'commander'
+import { countedFor, describeEffects, unchanged } from '@litebus/operations/internal'
 import { sessionOf } from '../catalog.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
@@ -9,6 +10,7 @@ import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { actorOf } from './workers.ts'
 import { tellUnmatched } from '../unmatched-ids.ts'
+import { describeRefusal, inSentences, said } from '../words.ts'
 
 /** The options of every action. */
 export interface ActionOptions {
@@ -36,90 +38,71 @@ export function guarded(command: Command): Command {
   )
 }
 
-const effects: Readonly<Record<Action['action'] | 'stepRerun', readonly [noun: string, participle: string]>> =
-  {
-    runNow: ['message', 'made due'],
-    rerun: ['message', 'queued again'],
-    signal: ['signal', 'sent'],
-    send: ['job', 'stored'],
-    stepRerun: ['workflow', 'rerun from that step'],
-    cancel: ['message', 'cancelled'],
-    skip: ['dead letter', 'skipped'],
-    purge: ['message', 'deleted'],
-    correct: ['payload', 'replaced'],
-    moveTimer: ['timer', 'moved'],
-    cancelTimer: ['timer', 'deleted'],
-    endSaga: ['instance', 'ended'],
-    runSchedule: ['run', 'requested'],
-    unsubscribe: ['message', 'set aside, and the subscription removed'],
-  }
-
-/** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out, or an id has selected nothing. */
-export function perform(
-  invocation: Invocation<ActionOptions>,
-  action: Action,
-): ReturnType<typeof performWith> {
-  const { operations } = invocation
-  return performWith(invocation, action.action, operations.preview(action), (approval) =>
-    operations.act(action, approval),
-  )
+/** What an action has come to. `isComplete` is false if `--up-to` has left messages out, or an id has selected nothing. */
+interface Outcome {
+  readonly plan: ActionPlan
+  readonly count: number
+  readonly isComplete: boolean
+  readonly hasAllIds: boolean
 }
 
-/** The same for any preview and its change. */
-export async function performWith(
+/** Plans, confirms, performs and reports an action. `refine` can check the plan, and narrow the action by it. */
+export async function perform(
   invocation: Invocation<ActionOptions>,
-  name: keyof typeof effects,
-  preview: Promise<ActionPlan>,
-  act: (approval: ActionApproval) => Promise<ActionResult>,
-): Promise<{ readonly count: number; readonly isComplete: boolean; readonly hasAllIds: boolean }> {
-  const { settings, terminal, json, options } = invocation
-  const [noun, participle] = effects[name]
-  const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
-  const also = ({ relatives, cleaningUp }: ActionResult): string =>
-    (cleaningUp === undefined ? '' : ` Workflows among them that now clean up: ${String(cleaningUp)}.`) +
-    (relatives === undefined ? '' : ` Child jobs that change too: ${String(relatives)}.`)
-  const print = (result: ActionResult, text: string): void => {
-    terminal.out(json ? toJson(result) : text)
-  }
-  const { countedAt, ...plan } = await preview
-  const { confirm, upTo: limit = plan.count } = options
+  action: Action,
+  refine: (plan: ActionPlan) => Action = () => action,
+): Promise<Outcome> {
+  const { operations, terminal, json, options } = invocation
+  const { action: name } = action
+  const plan = await operations.preview(action)
+  const refined = refine(plan)
+  const { bounds, refusal } = plan
+  const { confirm, upTo: limit = plan.count, dryRun = false } = options
   const count = Math.min(limit, plan.count)
-  const intent = `${counted(count)} would be ${participle}.${also(plan)}`
-  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
-  const isEmpty = count === 0 && name !== 'unsubscribe'
-  // The error of a refused change repeats its refusal.
-  const isTold = (note: string): boolean =>
-    options.dryRun !== true && plan.refusal !== undefined && note.includes(plan.refusal)
-  for (const note of plan.notes) if (!isTold(note)) terminal.err(plain(note))
+  await tellPlan(invocation, plan)
   const hasAllIds = tellUnmatched(plan.unmatchedIds, terminal)
-  if (plan.refusal !== undefined && options.dryRun !== true)
-    throw new UsageError(`${plan.refusal}. Nothing was changed`)
-  if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)
-  if (options.dryRun === true || isEmpty) {
+  if (refusal !== undefined && !dryRun) throw new UsageError(unchanged(said(refusal)))
+  const intent = describeEffects(name, plan.effects, { isPlan: true, count }).join(' ')
+  if (count < plan.count) terminal.err(`--up-to leaves out ${countedFor(name, plan.count - count)}`)
+  if (dryRun || (count === 0 && name !== 'unsubscribe')) {
     // An earlier run of this command may have done the work, without reaching a synchronous standby.
-    if (options.dryRun !== true) await invocation.storage.operations.awaitStandby?.()
-    print(
-      { ...plan, count },
-      plan.refusal === undefined ? intent : `${counted(count)} selected. Nothing would be changed.`,
-    )
-    return { count, isComplete: hasAllIds, hasAllIds }
+    if (!dryRun) await invocation.storage.operations.awaitStandby?.()
+    const text =
+      refusal === undefined ? intent : `${countedFor(name, count)} selected. Nothing would be changed.`
+    terminal.out(json ? toJson(inSentences({ ...plan, count })) : text)
+    return { plan, count, isComplete: hasAllIds, hasAllIds }
   }
   terminal.err(intent)
-  const { actor, reason } = approvalOf(invocation)
+  const approval = approvalOf(invocation)
   await confirmCount(terminal, {
     count: limit,
     confirm,
     purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
   })
-  const result = await act({ actor, reason, limit, storedBy: countedAt })
-  print(result, `${counted(result.count)} ${participle}.${also(result)}`)
-  if (result.count < count)
-    terminal.err(`${counted(count - result.count)} no longer matched. ${adviceOnMissed(name, options)}`)
-  return { count: result.count, isComplete: hasAllIds && count === plan.count, hasAllIds }
+  const result = await operations.act(refined, { ...bounds, ...approval, limit })
+  const missed = Math.max(0, count - result.count)
+  terminal.out(
+    json
+      ? toJson(inSentences({ ...result, missed }))
+      : describeEffects(name, result.effects, { isPlan: false }).join(' '),
+  )
+  if (missed > 0)
+    terminal.err(`${countedFor(name, missed)} no longer matched. ${adviceOnMissed(name, options)}`)
+  return { plan, count: result.count, isComplete: hasAllIds && count === plan.count, hasAllIds }
+}
+
+/** Prints the database of a plan, and its notes. A refusal is printed only for a dry run, since it is otherwise the error. */
+export async function tellPlan(
+  { settings, terminal, json, options }: Invocation<ActionOptions>,
+  { notes, omitted, refusal }: ActionPlan,
+): Promise<void> {
+  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
+  for (const note of [...notes, ...omitted]) terminal.err(plain(said(note)))
+  if (refusal !== undefined && options.dryRun === true) terminal.err(plain(describeRefusal(refusal)))
 }
 
 /** What to do about the selected messages that have moved on between the plan and the change. */
-function adviceOnMissed(name: keyof typeof effects, { again = false }: ActionOptions): string {
+function adviceOnMissed(name: Action['action'], { again = false }: ActionOptions): string {
   // These two could reach a message for a second time.
   return again || name === 'signal'
     ? 'Repeat the command only for those that it has missed; litebus audit --ids lists the others.'

@@ -1,5 +1,5 @@
 /*
- * Chooses the commands that the CLI suggests for a message. An operator may paste any of them without reading, so each does one of these:
+ * Chooses the commands that the CLI suggests for a message, among the actions that apply to it. An operator may paste any of them without reading, so each does one of these:
  *
  * - It only reads.
  * - It continues work that is still wanted, under the same ids: the redrive of a failure, or the end of a backoff.
@@ -8,7 +8,7 @@
  */
 import { sqlRequests } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
-import { repairOf, stepWaitOf } from '@litebus/processing/internal'
+import { repairOf } from '@litebus/processing/internal'
 import { commandLine, planLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
@@ -22,7 +22,7 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
   const { message, reason } = item
   if (reason === undefined) return []
   const { scope } = service
-  const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
+  const { id, axis, group, contractName, step } = reason.waitsFor ?? message
   const outbox = axis === 'outbox'
   const command = (name: string, argument?: string, flags?: Flags): string =>
     commandLine(name, argument, { ...flags, ...scope })
@@ -38,10 +38,9 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
     case 'blocked': {
       // Only its details tell whether a blocking dead letter was cancelled or compensated.
       const letter = reason.waitsFor === undefined ? item : await service.operations.message(axis, id)
-      const isBlocking = orderingKey !== undefined && letter?.reason?.detail !== 'setAside'
       return [
         ...(letter === undefined ? [] : repairsOf(letter, scope)),
-        plan(isBlocking ? 'skip' : 'purge', id),
+        plan(letter?.allowedActions.includes('skip') === true ? 'skip' : 'purge', id),
         command('payload', id, { outbox }),
       ]
     }
@@ -64,7 +63,7 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
       const runNow = isBackoff ? command('run-now', id, { outbox, reason: 'TEXT' }) : plan('run-now', id)
       return [
         ...newSignalFor(item, scope),
-        ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [runNow] : []),
+        ...(item.allowedActions.includes('runNow') ? [runNow] : []),
         plan('cancel', id),
       ]
     }
@@ -95,16 +94,20 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
   }
 }
 
-/** Whether a redrive may help a dead letter. After a wait has timed out, it does if the failure had another cause. */
-export function offersRedrive({ message, rerunFrom, timedOutWait }: Subject): boolean {
-  return timedOutWait !== undefined || repairOf(message, rerunFrom) === 'redrive'
+/** Whether a redrive applies to a dead letter, and would not do work that somebody has withdrawn. */
+export function offersRedrive({ message, allowedActions }: Subject): boolean {
+  return allowedActions.includes('redrive') && repairOf(message) !== 'none'
 }
 
 /** The commands that make a dead letter run again. */
 function repairsOf(letter: Subject, scope: Flags): string[] {
   const { message, reason, rerunFrom, timedOutWait } = letter
   const repair = repairOf(message, rerunFrom)
-  if (repair === 'none') return []
+  // A command that is pasted without reading must not undo a cancellation, so this one only prints its plan.
+  if (repair === 'none')
+    return letter.allowedActions.includes('redrive')
+      ? [planLine('dead-letters redrive', undefined, { message: message.id }, scope)]
+      : []
   // Its key or its saga has gone on without a dead letter that is set aside.
   const redrive =
     reason?.detail === 'setAside'
@@ -113,7 +116,8 @@ function repairsOf(letter: Subject, scope: Flags): string[] {
   return [
     ...newSignalFor(letter, scope),
     ...(offersRedrive(letter) ? [redrive] : []),
-    ...(repair === 'chooseStep' || timedOutWait !== undefined
+    ...((repair === 'chooseStep' || timedOutWait !== undefined) &&
+    letter.allowedActions.includes('rerunFromStep')
       ? [rerunFromChosenStep(message.id, scope)]
       : []),
   ]

@@ -2,10 +2,16 @@
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import type { Axis } from '@litebus/core/adapter'
 import { definedOptions } from '@litebus/core/internal'
-import type { MessageSelection, MessageSummary, Why } from '@litebus/operations'
-import { messageOutcomes, waitReasons } from '@litebus/operations/internal'
+import type { MessageSelection, State, Why } from '@litebus/operations'
+import {
+  entriesOf,
+  messageOutcomes,
+  parametersOf,
+  stateNames,
+  textFields,
+  waitReasons,
+} from '@litebus/operations/internal'
 import { dashed, type Flags } from '../command-line.ts'
-import { stateNames } from './message-columns.ts'
 import { several, trimmedIds } from '../option-parsers.ts'
 import type { Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
@@ -14,11 +20,11 @@ import { UsageError } from '../usage-error.ts'
 /** Their values. */
 export interface SelectionOptions extends Pick<
   MessageSelection,
-  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'step' | 'outcome' | 'encryptionKey'
+  'payload' | 'outcome' | Exclude<keyof typeof textFields, 'orderingKey'>
 > {
   readonly outbox?: boolean
   readonly why?: Why | 'stepRetry' | undefined
-  readonly state?: MessageSummary['state'] | 'cancelled'
+  readonly state?: State
   readonly message?: readonly string[]
   readonly handlerGroup?: string
   readonly key?: string
@@ -35,9 +41,7 @@ const reasons = whys.map(dashed).join(', ')
 
 /** Accepts the names that tables print, and those in JSON. */
 function parseState(text: string): string {
-  const state = Object.entries({ ...stateNames, cancelled: 'cancelled' }).find((names) =>
-    names.includes(text.replace('-', ' ')),
-  )?.[0]
+  const state = Object.entries(stateNames).find((names) => names.includes(text.replace('-', ' ')))?.[0]
   if (state === undefined) throw new InvalidArgumentError(`expected ${states}.`)
   return state
 }
@@ -90,6 +94,12 @@ const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
     new Option('--payload <field=value>', 'only if this field of the payload has this value').argParser(
       parsePayload,
     ),
+  correlationId: () => new Option('--correlation-id <id>', 'only this correlation id'),
+  causationId: () => new Option('--causation-id <id>', 'only what this message has caused'),
+  sourceId: () => new Option('--source-id <id>', "only the copies of the message with this sender's id"),
+  idempotencyKey: () => new Option('--idempotency-key <key>', 'only this idempotency key'),
+  cause: () =>
+    new Option('--cause <id>', 'only the dead letters of this cause, by its id in "dead-letters groups"'),
   error: () => new Option('--error <text>', 'only if the last failure has this code, or contains this text'),
   why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(parseWhy),
   step: () => new Option('--step <name>', 'only workflows with this current step'),
@@ -133,24 +143,19 @@ export function criteriaOf(
   terminal: Terminal,
   args: readonly string[] = [],
 ): MessageSelection {
-  const { state, message = [], contract, tenant, key: orderingKey, error, why, encryptionKey } = options
+  const { state, message = [], key: orderingKey, why, outcome, payload } = options
   const ids = trimmedIds([...args, ...message])
-  if (state === 'cancelled' && (why ?? state) !== state)
-    throw new UsageError('expected --state cancelled or --why, found both: leave one out')
   const handled = periodOf(
     { from: options.handledFrom, before: options.handledBefore },
     terminal,
     '--handled-',
   )
   return definedOptions<MessageSelection>({
-    ...(state === 'cancelled'
-      ? { state: 'parked', why: state }
-      : { state, ...(why === 'stepRetry' ? { activity: 'retry' } : { why }) }),
-    ...{ group: groupOf(options), contract, tenant, orderingKey, error, encryptionKey },
+    ...Object.fromEntries(entriesOf(textFields).map(([name]) => [name, { ...options, orderingKey }[name]])),
+    ...{ state, outcome, payload, group: groupOf(options) },
+    ...(why === 'stepRetry' ? { activity: 'retry' } : { why }),
     ...periodOf(options, terminal),
-    ...{ handledFrom: handled.from, handledBefore: handled.before, payload: options.payload },
-    step: options.step,
-    outcome: options.outcome,
+    ...{ handledFrom: handled.from, handledBefore: handled.before },
     ids: ids.length === 0 ? undefined : ids,
   })
 }
@@ -159,20 +164,13 @@ export function criteriaOf(
 export function flagsOf(selection: {
   readonly [Name in keyof MessageSelection]: MessageSelection[Name] | undefined
 }): Flags {
-  const { axis, state, ids, orderingKey, tenant, contract, group, from, before, error, why, encryptionKey } =
-    selection
+  const { axis, state, ids, outcome, why } = selection
+  const { group, ...parameters } = parametersOf(selection, (time) => time.toISOString())
   return {
     outbox: axis === 'outbox',
-    state: state && stateNames[state].replace(' ', '-'),
-    ...{ message: ids, key: orderingKey, tenant, contract, 'handler-group': group, error },
-    from: from?.toISOString(),
-    before: before?.toISOString(),
-    'handled-from': selection.handledFrom?.toISOString(),
-    'handled-before': selection.handledBefore?.toISOString(),
-    payload: selection.payload && `${selection.payload.field}=${selection.payload.equals}`,
-    step: selection.step,
-    outcome: selection.outcome && dashed(selection.outcome),
+    state: typeof state === 'string' && stateNames[state].replace(' ', '-'),
+    ...{ message: ids, ...parameters, 'handler-group': group },
+    outcome: outcome && dashed(outcome),
     why: selection.activity === 'retry' ? 'step-retry' : why && dashed(why),
-    'encryption-key': encryptionKey,
   }
 }

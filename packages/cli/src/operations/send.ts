@@ -1,9 +1,8 @@
 import { isLiteBusError } from '@litebus/core'
 import type { SendRequest } from '@litebus/operations'
 import type { Command } from 'commander'
-import { sessionOf } from '../catalog.ts'
+import { unchanged } from '@litebus/operations/internal'
 import { confirmCount } from '../confirmation.ts'
-import { tellDatabase } from '../dead-letters/plans.ts'
 import { atLeast, seconds } from '../option-parsers.ts'
 import { withSendingBus } from '../sending-bus.ts'
 import { json as toJson, plain } from '../terminal.ts'
@@ -13,7 +12,8 @@ import { awaitJobs, printOutcomes } from './job-outcomes.ts'
 import { openOperations } from './options.ts'
 import { readPayloadFile } from './payload-file.ts'
 import { importContracts } from './payloads.ts'
-import { approvalOf, type ActionOptions } from './perform.ts'
+import { approvalOf, tellPlan, type ActionOptions } from './perform.ts'
+import { inSentences, said } from '../words.ts'
 
 interface SendOptions extends ActionOptions {
   readonly file?: string
@@ -66,35 +66,35 @@ export async function send(invocation: Invocation<SendOptions>): Promise<boolean
 }
 
 async function perform(invocation: Invocation<SendOptions>, request: SendRequest): Promise<boolean> {
-  const { operations, options, settings, terminal, json } = invocation
+  const { operations, options, terminal, json } = invocation
   const plan = await operations
     .preview({ action: 'send', ...request })
     .catch((error: unknown) => explainLostQuotes(error, request))
   const intent =
     plan.count === 0 ? 'No job would be stored, since it exists already.' : '1 job would be stored.'
-  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
-  for (const note of plan.notes) terminal.err(plain(note))
+  await tellPlan(invocation, plan)
   if (options.dryRun === true) {
-    terminal.out(json ? toJson(plan) : intent)
+    terminal.out(json ? toJson(inSentences(plan)) : intent)
     return true
   }
-  if (plan.refusal !== undefined) throw new UsageError(`${plan.refusal}. Nothing was changed`)
+  if (plan.refusal !== undefined) throw new UsageError(unchanged(said(plan.refusal)))
   terminal.err(intent)
   const approval = approvalOf(invocation)
   // A script that repeats its send confirms 1 each time.
   const count = options.confirm === plan.count ? plan.count : 1
   await confirmCount(terminal, { count, confirm: options.confirm, purpose: 'confirm' })
   const result = await operations.act({ action: 'send', ...request, version: plan.version }, approval)
-  for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
+  for (const note of result.notes)
+    if (!plan.notes.some(({ code }) => code === note.code)) terminal.err(plain(said(note)))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
   if (options.wait === undefined) {
-    terminal.out(json ? toJson(result) : result.id)
+    terminal.out(json ? toJson(inSentences(result)) : result.id)
     return true
   }
   // The id is printed first, since the wait may be interrupted.
   terminal[json ? 'err' : 'out'](result.id)
   const outcomes = await awaitJobs(operations, result.ids, options.wait * 1000)
-  if (json) terminal.out(toJson({ ...result, outcomes }))
+  if (json) terminal.out(toJson({ ...inSentences(result), outcomes }))
   else printOutcomes(invocation, outcomes)
   return outcomes.every(({ state }) => state === 'succeeded')
 }

@@ -9,6 +9,7 @@ import { notInstalled } from '../on-demand.ts'
 import { readSettings, type Settings } from '../settings.ts'
 import { openMysql, openPostgres } from '../storages.ts'
 import type { Invocation, Service } from './invocation.ts'
+import { cliWords } from '../words.ts'
 
 type Closers = (() => Promise<void>)[]
 
@@ -57,7 +58,7 @@ async function openServices(
       const selection = { service, [flagOf(source.settings)]: service === undefined && place }
       services.set(services.has(name) ? `${name} (${String(services.size + 1)})` : name, {
         storage,
-        operations: createOperations({ storage, logger: silentLogger, ...encryption }),
+        operations: createOperations({ storage, logger: silentLogger, words: cliWords, ...encryption }),
         scope: { ...source.scope, ...(exported === undefined && selection) },
       })
     }

@@ -4,7 +4,7 @@ import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
 import { openOperations } from './options.ts'
 import { messageOf, readPayloadFiles } from './payloads.ts'
-import { performWith, type ActionOptions } from './perform.ts'
+import { perform, type ActionOptions } from './perform.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
 
 interface SignalOptions extends ActionOptions, SelectionOptions {
@@ -35,9 +35,9 @@ export async function sendSignal(invocation: Invocation<SignalOptions>): Promise
     ...(isLoneId ? { id: (await messageOf(invocation)).message.id } : await selectionOf(invocation)),
     ...{ action: 'signal' as const, signal, version, body, keepIfFailed },
   }
-  const plan = await operations.preview(request)
-  const { count, hasAllIds } = await performWith(invocation, 'signal', Promise.resolve(plan), (approval) =>
-    operations.act(isLoneId && plan.step ? { ...request, step: plan.step } : request, approval),
+  // By the time of the confirmation, the workflow may wait for the same signal in a later step.
+  const { plan, count, hasAllIds } = await perform({ ...invocation, operations }, request, ({ step }) =>
+    isLoneId && step ? { ...request, step } : request,
   )
   return hasAllIds && (options.dryRun === true || count >= plan.count)
 }

@@ -86,7 +86,7 @@ async function withReasons(
         )
     }
   }
-  return steps.map((step) => ({ ...step, ...explained.get(step) }))
+  return steps.map((step) => ({ ...step, allowedActions: [], ...explained.get(step) }))
 }
 
 /** Beyond this, a chain without branches continues in one column. */

@@ -1,65 +1,65 @@
-/* The URL of a confirmation has what its preview has counted, so that any replica can perform it. */
-import type { ActionApproval } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/operations/internal'
+/* The URL of a confirmation has the bounds of its plan, so any replica can perform it, and a repeated submit only finishes it. */
+import type { ActionApproval, ActionPlan, Bounds } from '@litebus/operations'
+import { totalOf } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
-import { pageSize, type Visit } from '../visit.ts'
+import { countField, reasonField } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
+import type { Visit } from '../visit.ts'
 import { permissionsFor, type ActionName } from './catalog.ts'
-import { readSelection } from './selection.ts'
 
 type Name = ActionName | 'signal'
 
-/** Whether the user has to type the count of a preview. */
-export function needsCount(name: Name, count: number): boolean {
-  return count > 1 || (name !== 'signal' && permissionsFor(name).includes('purge'))
+/** Whether the user has to type the number of all messages that change. */
+function needsCount(name: Name, total: number): boolean {
+  return total > 1 || name === 'redrive' || permissionsFor(name).includes('purge')
 }
 
-/** The URL to which the form of a preview posts. `total` is the number to type, if child jobs change too. */
-export async function confirmationUrl(
-  visit: Visit,
-  query: URLSearchParams,
-  { count, countedAt, total }: { readonly count: number; readonly countedAt: Date; readonly total?: number },
-): Promise<string> {
-  const audit = await visit.read(visit.operations.auditLog({ limit: 1 }))
+/** The URL to which the form of a plan posts. */
+export function confirmationUrl(query: URLSearchParams, { bounds, effects }: ActionPlan): string {
   const target = new URLSearchParams(query)
-  target.set('limit', String(count))
-  target.set('total', String(total ?? count))
-  target.set('counted', String(countedAt.getTime()))
-  target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
+  target.set('action-id', bounds.actionId)
+  target.set('limit', String(bounds.limit))
+  target.set('stored-by', bounds.storedBy)
+  if (bounds.states !== undefined) target.set('states', bounds.states.join())
+  target.set('total', String(totalOf(effects)))
   return `?${target.toString()}`
 }
 
-/** @throws HttpError if the form has no preview, lacks its reason or count, or was submitted before. */
-export async function approvalOf(name: Name, visit: Visit, form: URLSearchParams): Promise<ActionApproval> {
-  const { query, access, read } = visit
-  const { actor } = access
-  const { operations } = visit
-  const { limit = '', total = limit, audited = '', counted } = Object.fromEntries(query)
-  if (![limit, total, audited].every((text) => /^\d{1,15}$/u.test(text)))
+/** The fields with which the user confirms a plan. */
+export function approvalFields(name: Name, visit: Visit, { count, effects }: ActionPlan): Content {
+  const total = totalOf(effects)
+  return [
+    reasonField(visit),
+    needsCount(name, total) &&
+      countField(total, total > count ? 'That includes parents and child jobs.' : undefined),
+  ]
+}
+
+/** @throws HttpError if the form has no plan, or lacks its reason or count. */
+export function approvalOf(
+  name: Name,
+  { query, access }: Visit,
+  form: URLSearchParams,
+): ActionApproval & Bounds {
+  const {
+    limit = '',
+    total = limit,
+    'action-id': actionId,
+    'stored-by': storedBy,
+    states,
+  } = Object.fromEntries(query)
+  if (
+    ![limit, total].every((text) => /^\d{1,15}$/u.test(text)) ||
+    actionId === undefined ||
+    storedBy === undefined
+  )
     throw new HttpError(400, 'Preview the action first.')
   const reason = reasonOf(form)
   if (needsCount(name, Number(total)) && form.get('count')?.trim() !== total)
     throw new HttpError(400, `Type ${total}, the count of the preview, to confirm. Nothing was changed.`)
-  // A repeated submit would go on to messages that the preview has not counted, or reach the same ones again.
-  const isRepeatable = readSelection(query).ids === undefined || name === 'rerun' || name === 'signal'
-  const { items } = isRepeatable ? await read(operations.auditLog({ limit: pageSize })) : { items: [] }
-  if (
-    items.some(
-      (one) =>
-        one.at.getTime() > Number(audited) &&
-        nameOfEntry(one) === name &&
-        one.actor === actor &&
-        one.reason === reason,
-    )
-  )
-    throw new HttpError(
-      409,
-      'You have confirmed this action since this preview. Check the audit, or reload the page for a new preview.',
-    )
   return {
-    actor,
-    reason,
-    limit: Number(limit),
-    storedBy: counted === undefined ? undefined : new Date(Number(counted)),
+    ...{ actor: access.actor, reason, actionId, limit: Number(limit), storedBy },
+    states: states?.split(',').filter(Boolean) as Bounds['states'],
   }
 }

@@ -1,8 +1,11 @@
 /* A form has no second step. Input that is legal, but probably a mistake, is therefore refused until its user insists on it. */
 import { createHash } from 'node:crypto'
-import { isPadded, describeRounding } from '@litebus/operations/internal'
-import { HttpError } from '../http/errors.ts'
+import { isPadded, noteOnRounding } from '@litebus/operations/internal'
+import { describeNote, type Operations } from '@litebus/operations'
+import { isLiteBusError } from '@litebus/core'
+import { HttpError, messageOf } from '../http/errors.ts'
 import { element, tag, tooltip, type Content } from '../ui/elements.ts'
+import { type Visit } from '../visit.ts'
 
 /** The warning for a tenant or key with white space around it. */
 export function describePadding(name: string, value: string | undefined): string | undefined {
@@ -22,7 +25,8 @@ export function doubtOf(
   others: readonly (string | undefined)[] = [],
 ): HttpError | undefined {
   const body = form.get('body') ?? ''
-  const rounding = describeRounding(body)
+  const rounded = noteOnRounding(body)
+  const rounding = rounded && describeNote(rounded)
   const warnings = [...others, rounding].filter((warning) => warning !== undefined)
   const token = createHash('sha256')
     .update(JSON.stringify([warnings, rounding && body]))
@@ -37,6 +41,19 @@ export function doubtOf(
 export function requireExactNumbers(form: URLSearchParams): void {
   const doubt = doubtOf(form)
   if (doubt !== undefined) throw doubt
+}
+
+/** An error never quotes a payload, but its author may see what the schema says. */
+export function explainingSchema(
+  { operations }: Visit,
+  payload: Parameters<Operations['payloadIssues']>[0],
+): (error: unknown) => Promise<never> {
+  return async (error) => {
+    const issues = isLiteBusError(error, 'PAYLOAD_INVALID')
+      ? await operations.payloadIssues(payload).catch(() => [])
+      : []
+    throw issues.length === 0 ? error : new HttpError(400, [messageOf(error), ...issues].join('\n'))
+  }
 }
 
 /** The client script adds this choice to a refusal. A browser without scripts has it from the start. */

@@ -1,78 +1,57 @@
-import { actionPermissions, type Action } from '@litebus/operations'
+import { actionPermissions, type Action, type ChoiceName } from '@litebus/operations'
 import type { Permissions } from '../http/access.ts'
 
-/** The name of an action, which is also that of its route. */
+/** The name of an action with a plan page, which is also that of its route. */
 export type ActionName = Exclude<Action['action'], 'signal' | 'send'>
 
-interface Wording {
+interface Entry {
   readonly label: string
-  /** What it counts. */
-  readonly noun: string
-  /** What happens to those, as a participle. */
-  readonly effect: string
   /** Explains a count of 0. */
   readonly appliesTo?: string
+  /** The choices that its URL can make. */
+  readonly switches?: readonly ChoiceName[]
   /** Set if it discards work or data. */
   readonly isDestructive?: true
 }
 
-export const catalog: Readonly<Record<ActionName, Wording>> = {
-  runNow: {
-    label: 'Run now',
-    noun: 'message',
-    effect: 'made due',
-    appliesTo: 'messages that are not due yet. Succeeded messages need a rerun',
+export const catalog: Readonly<Record<ActionName, Entry>> = {
+  redrive: {
+    label: 'Redrive',
+    appliesTo: 'dead letters and cancelled messages',
+    switches: ['alone', 'moreRedrives'],
   },
+  runNow: { label: 'Run now', appliesTo: 'messages that are not due yet. Succeeded messages need a rerun' },
   cancel: {
     label: 'Cancel',
-    noun: 'message',
-    effect: 'cancelled',
     isDestructive: true,
     appliesTo: 'waiting and running messages',
+    switches: ['noCleanup'],
   },
-  skip: {
-    label: 'Skip',
-    noun: 'dead letter',
-    effect: 'skipped',
-    isDestructive: true,
-    appliesTo: 'dead letters that block an ordering key',
-  },
-  purge: {
-    label: 'Purge',
-    noun: 'message',
-    effect: 'deleted',
-    isDestructive: true,
-    appliesTo: 'stored messages that are not running',
-  },
+  skip: { label: 'Skip', isDestructive: true, appliesTo: 'dead letters that block an ordering key' },
+  purge: { label: 'Purge', isDestructive: true, appliesTo: 'stored messages that are not running' },
   rerun: {
     label: 'Rerun',
-    noun: 'message',
-    effect: 'queued again',
     appliesTo: 'succeeded messages. Dead letters need a redrive',
+    switches: ['overtaken', 'again'],
   },
-  correct: { label: 'Correct payload', noun: 'message', effect: 'corrected' },
-  moveTimer: { label: 'Move timer', noun: 'timer', effect: 'moved' },
-  cancelTimer: { label: 'Cancel timer', noun: 'timer', effect: 'deleted', isDestructive: true },
-  endSaga: { label: 'End saga', noun: 'instance', effect: 'ended', isDestructive: true },
-  runSchedule: { label: 'Run schedule', noun: 'extra run', effect: 'requested' },
-  unsubscribe: {
-    label: 'Unsubscribe',
-    noun: 'message',
-    effect: 'set aside, and the subscription removed',
-    isDestructive: true,
-  },
+  correct: { label: 'Correct payload' },
+  moveTimer: { label: 'Move timer' },
+  cancelTimer: { label: 'Cancel timer', isDestructive: true },
+  endSaga: { label: 'End saga', isDestructive: true },
+  runSchedule: { label: 'Run schedule', switches: ['again'] },
+  unsubscribe: { label: 'Unsubscribe', isDestructive: true },
 }
 
 export const actionNames = Object.keys(catalog) as readonly ActionName[]
 
 /** The form of a correction shows the payload. */
-export function permissionsFor(name: ActionName): Permissions {
-  if (name === 'rerun') return ['act', name]
+export function permissionsFor(name: ActionName | 'signal'): Permissions {
+  if (name === 'rerun' || name === 'signal') return ['act', name]
   return name === 'correct' ? [actionPermissions[name], 'payloads'] : [actionPermissions[name]]
 }
 
 /** The name of an audited action. The console lists erasures, but does not offer them. */
-export function labelOf(action: keyof typeof catalog | 'erase' | 'signal' | 'send'): string {
+export function labelOf(action: Action['action'] | 'erase'): string {
   if (action === 'send') return 'Send'
   if (action === 'signal') return 'Signal'
   return action === 'erase' ? 'Erase' : catalog[action].label

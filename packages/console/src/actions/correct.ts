@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
+import { describeNote } from '@litebus/operations'
 import { HttpError, messageOf, statusOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { readPayload } from '../pages/payload.ts'
@@ -9,8 +10,10 @@ import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import { planCard, planLayout } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
-import { asTypedField, requireExactNumbers } from './as-typed.ts'
+import { asTypedField, explainingSchema, requireExactNumbers } from './as-typed.ts'
 import { catalog } from './catalog.ts'
+import { resultQuery } from './result.ts'
+import { consoleWords } from '../ui/words.ts'
 
 /** In a URL-encoded form, one byte of a payload can take six. */
 export const maxCorrectionBytes: number = 8 * maxPayloadBytes
@@ -24,18 +27,19 @@ export async function correctionPage(visit: Visit): Promise<View> {
   const refusal = await visit.read(operations.redriveRefusal())
   if (refusal !== undefined) throw new HttpError(409, `This console may not correct payloads: ${refusal}.`)
   const value = editableText(body)
-  const { notes } = await visit
+  const { notes, refusal: ofPlan } = await visit
     .read(operations.preview({ action: 'correct', axis, id, body }))
     .catch((error: unknown) => {
       if (statusOf(error) !== 400) throw error
-      return { notes: [`The stored payload is invalid: ${messageOf(error)}`] }
+      return { notes: [`The stored payload is invalid: ${messageOf(error)}`], refusal: undefined }
     })
+  if (ofPlan !== undefined) throw new HttpError(409, describeNote(ofPlan, consoleWords))
   const { label } = catalog.correct
   return {
     heading: label,
     content: planLayout(
       planCard(
-        '1 message would be corrected.',
+        '1 payload would be replaced.',
         { Message: link(urlOf('message', { axis, id }), tag('code', id)) },
         notes,
       ),
@@ -92,8 +96,12 @@ export async function confirmCorrection(visit: Visit, form: URLSearchParams): Pr
       'The payload has changed since this form was opened. Nothing was saved; reload the page.',
     )
   requireExactNumbers(form)
-  const { count } = await visit.operations.act({ action: 'correct', axis, id, body }, approval)
-  if (count === 0)
+  const { contractName: contract = '', contractVersion: version } =
+    (await visit.read(visit.operations.message(axis, id)))?.message ?? {}
+  const result = await visit.operations
+    .act({ action: 'correct', axis, id, body }, approval)
+    .catch(explainingSchema(visit, { contract, version, body }))
+  if (result.count === 0)
     throw new HttpError(409, 'A worker has taken the message. Nothing was changed; cancel it first.')
-  return urlOf('message', { axis, id, done: 'correct', changed: String(count) })
+  return urlOf('message', { axis, id, ...resultQuery('correct', result) })
 }

@@ -1,110 +1,37 @@
-import type { ExplainedMessage, MessageDetails, MessageSelection, MessageSummary } from '@litebus/operations'
-import { repairOf, stepWaitOf } from '@litebus/processing/internal'
-import { button, notice, urlOf, type Query } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
-import { counted } from '../ui/format.ts'
-import { isRetryingStep, redriveLink } from '../ui/messages.ts'
+/* The buttons that lead to plans. Each stands for an action that the operations API has allowed for a message. */
+import type {
+  ExplainedMessage,
+  MessageAction,
+  MessageSelection,
+  MessageSummary,
+  Page,
+} from '@litebus/operations'
+import { isOfUnfinished } from '../pages/state-tabs.ts'
+import { button, urlOf, type Query } from '../ui/components.ts'
+import { element, type Content } from '../ui/elements.ts'
 import type { Visit } from '../visit.ts'
-import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
-import { selectionUrl } from './selection.ts'
-import { signalPermissions } from './signal.ts'
-import { unchosenStep } from './step-choice.ts'
-import { stepRerunUrl } from './step-rerun.ts'
+import { catalog, permissionsFor, type ActionName } from './catalog.ts'
+import { selectionUrl, unfinished, type Filters } from './selection.ts'
+import { stepChoiceRoute, unchosenStep } from './step-choice.ts'
 
-function isOffered({ access }: Visit, name: ActionName): boolean {
-  return permissionsFor(name).every((one) => access.permissions.includes(one))
+/** Whether a user may perform an action. */
+export function mayPerform({ access }: Visit, action: ActionName | MessageAction): boolean {
+  return permissionsFor(action === 'rerunFromStep' ? 'rerun' : action).every((one) =>
+    access.permissions.includes(one),
+  )
 }
 
 /** A link to the preview of an action, for users who may perform it. */
 export function offer(visit: Visit, name: ActionName, query: Query): Content {
   return (
-    isOffered(visit, name) &&
+    mayPerform(visit, name) &&
     button(urlOf(name, query), `${catalog[name].label}…`, catalog[name].isDestructive)
   )
 }
 
-/** The actions that get a message out of its present state. */
-export function messageActions(
-  visit: Visit,
-  {
-    message,
-    reason,
-    rerunFrom,
-    timedOutWait,
-  }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'timedOutWait'>,
-): Content[] {
-  const { axis, id, state, orderingKey } = message
-  const on = (name: ActionName): Content => offer(visit, name, { axis, id })
-  if (state === 'succeeded')
-    return axis === 'inbox' &&
-      message.bytes !== undefined &&
-      message.rerunId === undefined &&
-      message.outcome !== 'cancelled'
-      ? [offer(visit, 'rerun', { axis, id })]
-      : []
-  const repair = repairOf(message, rerunFrom)
-  const hasBoth = timedOutWait !== undefined
-  const fromStep = (hasBoth || repair === 'chooseStep') && stepRerunUrl(visit, message, unchosenStep)
-  if (state === 'parked')
-    return [
-      fromStep && button(fromStep, 'Rerun from a step…'),
-      (hasBoth || repair === 'redrive') && redriveLink(visit, message, reason),
-      orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
-      on('correct'),
-    ]
-  return [canRunEarlier(visit, message) && on('runNow'), on('cancel')]
-}
-
-/**
- * Reads how the dead letters among some messages have ended, and returns a function that adds that `outcome`. A store leaves it
- * out of a message that blocks others, but {@link messageActions} needs it to recognize a cancelled workflow.
- */
-export async function readOutcomes(
-  { operations, read }: Visit,
-  messages: readonly MessageSummary[],
-): Promise<(message: MessageSummary) => MessageSummary> {
-  const ids = messages.filter(({ axis, state }) => axis === 'inbox' && state === 'parked').map(({ id }) => id)
-  const page = ids.length > 0 ? await read(operations.messages({ ids, limit: ids.length })) : undefined
-  return (message) =>
-    page?.items.find(({ message: { axis, id } }) => axis === message.axis && id === message.id)?.message ??
-    message
-}
-
-function canRunEarlier({ now }: Visit, message: ExplainedMessage['message']): boolean {
-  return message.state !== 'leased' && Number(message.dueAt) > now && canEndWait(message)
-}
-
-/** Of the waits of a step, only a backoff can be ended early. */
-function canEndWait(message: ExplainedMessage['message']): boolean {
-  return stepWaitOf(message) === undefined || isRetryingStep(message)
-}
-
-/** A link to the plan that stores a signal for the redrive of a workflow. */
-export function keptSignalLink(visit: Visit, { message }: MessageDetails): Content {
-  const { axis, id, state, step } = message
-  return (
-    state === 'parked' &&
-    step !== undefined &&
-    maySignal(visit) &&
-    button(urlOf('signals', { axis, id, 'keep-if-failed': 'on' }), 'Signal…')
-  )
-}
-
-function maySignal({ access }: Visit): boolean {
-  return signalPermissions.every((one) => access.permissions.includes(one))
-}
-
-const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {
-  awaiting: ['runNow', 'cancel', 'purge'],
-  retryScheduled: ['runNow', 'cancel', 'purge'],
-  leased: ['cancel'],
-  parked: ['skip', 'purge'],
-  succeeded: ['rerun', 'purge'],
-}
-
-/** An action on the messages of a list. */
-interface ListAction {
-  readonly page: ActionName | 'signals' | 'redrive'
+/** How an action on messages is offered. */
+interface Offer {
+  readonly page: string
   readonly label: string
   readonly labelForAll?: string
   readonly isDestructive?: boolean | undefined
@@ -112,63 +39,120 @@ interface ListAction {
   readonly query?: Query
 }
 
-/** The actions that a user may take on a list, given its first page. */
-function listActions(
+function offerOf(action: MessageAction): Offer {
+  if (action === 'signal') return { page: 'signals', label: 'Signal' }
+  if (action === 'rerunFromStep')
+    return {
+      page: 'rerun',
+      label: 'Rerun from a step',
+      labelForAll: 'Rerun all from a step',
+      query: { 'from-step': unchosenStep },
+    }
+  return { ...catalog[action], page: action, ...(action === 'runNow' && { labelForAll: 'Run all now' }) }
+}
+
+/** The actions that apply to a message. */
+export function messageActions(
   visit: Visit,
-  selection: MessageSelection,
-  items: readonly ExplainedMessage[],
-): ListAction[] {
-  const messages = items.map(({ message }) => message)
-  const namesFor = ({ state }: ExplainedMessage['message']): readonly ActionName[] =>
-    actionsByState[selection.state ?? (state === 'parked' || state === 'succeeded' ? state : 'awaiting')]
-  const names = [...new Set(messages.flatMap(namesFor))]
-    .filter((name) => isOffered(visit, name))
-    .filter((name) => name !== 'rerun' || (selection.axis === 'inbox' && selection.outcome !== 'cancelled'))
-    .filter((name) => name !== 'runNow' || messages.some(canEndWait))
-  const hasSteps = messages.some(
-    (one) => one.step !== undefined && one.state !== 'leased' && repairOf(one) !== 'none',
-  )
-  const canTakeSignal = messages.some(
-    (one) => one.step && (one.step.activity === 'signal' || one.state === 'parked'),
-  )
-  const actions: (ListAction | false)[] = [
-    canTakeSignal && maySignal(visit) && { page: 'signals', label: 'Signal' },
-    hasSteps &&
-      isOffered(visit, 'rerun') &&
-      !names.includes('rerun') && {
-        page: 'rerun',
-        label: 'Rerun from a step',
-        labelForAll: 'Rerun all from a step',
-        query: { 'from-step': unchosenStep },
-      },
-    ...names.map((page) => ({
-      ...catalog[page],
-      page,
-      ...(page === 'runNow' && { labelForAll: 'Run all now' }),
-    })),
+  { message, reason, allowedActions }: ExplainedMessage,
+): Content[] {
+  const { axis, id, state, orderingKey, group, tenantId: tenant = '' } = message
+  // All dead letters of an ordering key are redriven together, to keep their order. One that blocks nothing has left that order.
+  const ofKey: Filters = { axis, state: 'parked', orderingKey, group, tenant }
+  const more: Partial<Record<MessageAction, Query>> = {
+    rerunFromStep: { again: 'on' },
+    signal: state === 'parked' ? { 'keep-if-failed': 'on' } : {},
+  }
+  return allowedActions
+    .filter((action) => mayPerform(visit, action))
+    .map((action) => {
+      const { page, label, isDestructive, query } = offerOf(action)
+      const isOfKey = action === 'redrive' && orderingKey !== undefined && reason?.detail !== 'setAside'
+      return button(
+        selectionUrl(page, isOfKey ? ofKey : { axis, ids: [id] }, { ...query, ...more[action] }),
+        `${label}…`,
+        isDestructive,
+      )
+    })
+}
+
+/** Reads the actions of messages that a page knows only as the blockers of others. Returns the function that offers them. */
+export async function readActions(
+  visit: Visit,
+  messages: readonly MessageSummary[],
+): Promise<(message: MessageSummary) => Content[]> {
+  const items: ExplainedMessage[] = []
+  for (const [axis, some] of Map.groupBy(messages, (one) => one.axis))
+    items.push(
+      ...(await visit.read(visit.operations.messages({ axis, ids: some.map(({ id }) => id), limit: 1000 })))
+        .items,
+    )
+  return ({ axis, id, partition }) =>
+    items
+      .filter(({ message }) => message.axis === axis && message.id === id && message.partition === partition)
+      .flatMap((item) => messageActions(visit, item))
+}
+
+/** The actions that a user may take on some of the messages of a list. A correction is made for one message at a time. */
+function listActions(visit: Visit, items: readonly ExplainedMessage[]): MessageAction[] {
+  const order: readonly MessageAction[] = [
+    'redrive',
+    'signal',
+    'rerunFromStep',
+    'rerun',
+    'runNow',
+    'cancel',
+    'skip',
+    'purge',
   ]
-  return actions.filter((action) => action !== false)
+  return order.filter(
+    (action) =>
+      mayPerform(visit, action) && items.some(({ allowedActions }) => allowedActions.includes(action)),
+  )
 }
 
 /** The actions on all messages of a selection, given its first page. A whole store is not a selection. */
 export function selectionActions(
   visit: Visit,
   selection: MessageSelection,
-  items: readonly ExplainedMessage[],
+  { items, next }: Page<ExplainedMessage>,
 ): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  const { ids, group, contract, state, why, activity, outcome } = selection
-  // Without a state, a rerun from a step would also take the finished workflows, which the list does not show.
-  const isAsListed = ({ query }: ListAction): boolean =>
-    query?.['from-step'] === undefined || (state ?? ids ?? why ?? activity ?? outcome) !== undefined
-  return listActions(visit, selection, items)
-    .filter(
-      ({ page }) => (page !== 'rerun' && page !== 'signals') || (ids ?? group ?? contract) !== undefined,
-    )
-    .filter(isAsListed)
+  const { ids, group, contract, state } = selection
+  const actions = listActions(visit, items).filter((action) => {
+    // A redrive takes a skipped dead letter only by its id.
+    if (action === 'redrive')
+      return (
+        ids !== undefined ||
+        items.some(
+          ({ reason, allowedActions }) => allowedActions.includes(action) && reason?.isSkipped !== true,
+        )
+      )
+    return !['rerun', 'rerunFromStep', 'signal'].includes(action) || (ids ?? group ?? contract) !== undefined
+  })
+  // Later pages may have dead letters that a redrive helps.
+  if (
+    state === 'parked' &&
+    next !== undefined &&
+    !actions.includes('redrive') &&
+    mayPerform(visit, 'redrive')
+  )
+    actions.unshift('redrive')
+  return actions
+    .map(offerOf)
     .map(({ page, label, labelForAll = `${label} all`, query, isDestructive }) =>
-      button(selectionUrl(page, selection, query), `${labelForAll}…`, isDestructive),
+      button(
+        selectionUrl(page, selection, { ...query, ...statesOfList(selection) }),
+        `${labelForAll}…`,
+        isDestructive,
+      ),
     )
+}
+
+/** With the states of its list, a plan leaves out the messages that have moved on since, and those that the list does not show. */
+function statesOfList(selection: MessageSelection): Query {
+  const { state, outcome } = selection
+  return { state: isOfUnfinished(selection) ? unfinished : state && [state].flat().join(), outcome }
 }
 
 /** The buttons and fields that lead from the selected rows of a list to a plan; undefined if the user has no action. */
@@ -177,21 +161,14 @@ export function rowActions(
   selection: MessageSelection,
   items: readonly ExplainedMessage[],
 ): Content {
-  const { axis, state } = selection
-  const actions = listActions(visit, selection, items)
-  if (
-    visit.access.permissions.includes('act') &&
-    items.some(({ message }) => message.state === 'parked' && repairOf(message) === 'redrive')
-  )
-    actions.unshift({ page: 'redrive', label: 'Redrive' })
-  if (actions.length === 0) return undefined
-  // With the state of the list, a plan leaves out the rows that have moved on since.
-  const fields = { axis, place: axis, state, message: ' ', ...actions.find(({ query }) => query)?.query }
+  const offers = listActions(visit, items).map(offerOf)
+  if (offers.length === 0) return undefined
+  const fields = { axis: selection.axis, ...statesOfList(selection), message: ' ' }
   return [
-    actions.map(({ page, label, isDestructive }) =>
+    offers.map(({ page, label, isDestructive, query }) =>
       element(
         isDestructive === true ? 'button.danger' : 'button',
-        { name: 'page', value: page },
+        { name: 'page', value: query === undefined ? page : stepChoiceRoute },
         `${label}…`,
       ),
     ),
@@ -199,25 +176,4 @@ export function rowActions(
       ([name, value]) => value !== undefined && element('input', { type: 'hidden', name, value }),
     ),
   ]
-}
-
-/** The result of the action that has led to this page. */
-export function resultNotice({ query }: Visit): Content {
-  const name = [...actionNames, 'signal' as const].find((one) => one === query.get('done'))
-  if (name === undefined || query.has('after')) return undefined
-  const { noun, effect } = name === 'signal' ? { noun: 'signal', effect: 'sent' } : catalog[name]
-  const cleaningUp = Number(query.get('cleaning-up'))
-  const more = cleaningUp > 0 ? ` Workflows among them that now clean up: ${String(cleaningUp)}.` : ''
-  const relatives = Number(query.get('relatives'))
-  const missed = Number(query.get('missed'))
-  return notice(
-    missed > 0 ? 'warning' : 'good',
-    tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.${more}`),
-    relatives > 0 && tag('p', `That includes ${counted(relatives, 'child job')}.`),
-    missed > 0 &&
-      tag(
-        'p',
-        `${counted(missed, noun)} no longer matched. Repeat the action only for those that it has missed.`,
-      ),
-  )
 }

@@ -1,23 +1,21 @@
 /* The choices of a rerun. They are in the URL, so that the plan and its confirmation always follow what is visible. */
-import type { RerunRequest, WorkCount } from '@litebus/operations'
-import { buttons, currentUrl, detail } from '../ui/components.ts'
+import type { RerunRequest, ActionPlan, NoteCode } from '@litebus/operations'
+import { buttons, currentUrl, detail, button } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { choiceOnRequest, onOrOff, type PlanRows } from '../ui/plan.ts'
+import { onOrOff, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { readSelection } from './selection.ts'
+import { unchosenStep } from './step-choice.ts'
 
 /** The request of a URL. An empty `send` chooses no contract. */
 export function rerunOf(query: URLSearchParams): RerunRequest {
-  const [renew, again, overtaken] = ['renew', 'again', 'overtaken'].map(
-    (name) => query.get(name) === 'on' || undefined,
-  )
   const sends = query.has('send')
     ? [...new Set(query.getAll('send').map((name) => name.trim()))].filter(Boolean)
     : undefined
-  return { ...readSelection(query), renew, again, overtaken, sends }
+  return { ...readSelection(query), renew: query.get('renew') === 'on' || undefined, sends }
 }
 
-export function rerunChoices(visit: Visit, sent: readonly WorkCount[], notes: readonly string[]): PlanRows {
+export function rerunChoices(visit: Visit, { sent = [], omitted, refusal }: ActionPlan): PlanRows {
   const { query } = visit
   const { sends } = rerunOf(query)
   const fateLink = (name: string, isSent: boolean): Content => {
@@ -60,7 +58,11 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[], notes: re
     'Message id for the handler': query.has('from-step')
       ? undefined
       : onOrOff(visit, 'renew', 'The same', 'A new one'),
-    'If its key has a newer message': choiceOnRequest(visit, 'overtaken', notes, 'Leave out', 'Run'),
-    'If it was rerun before': choiceOnRequest(visit, 'again', notes, 'Leave out', 'Run'),
+    Workflows: [...omitted, refusal].some((note) => note && needsStep.includes(note.code))
+      ? buttons(button(currentUrl(visit, { 'from-step': unchosenStep }), 'Rerun from a step…'))
+      : undefined,
   }
 }
+
+/** The notes that advise a rerun from a step. */
+const needsStep: readonly NoteCode[] = ['notSucceeded', 'waitedForSignal', 'renewsAllSteps']

@@ -1,8 +1,7 @@
 import { isUtf8 } from 'node:buffer'
-import { isLiteBusError } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import type { MessageSummary, SendableContract } from '@litebus/operations'
-import { HttpError, messageOf } from '../http/errors.ts'
+import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import {
   actionForm,
@@ -21,7 +20,7 @@ import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { View, Visit } from '../visit.ts'
-import { asTypedField, describePadding, doubtOf } from './as-typed.ts'
+import { asTypedField, describePadding, doubtOf, explainingSchema } from './as-typed.ts'
 
 const heading = 'New job'
 
@@ -213,13 +212,7 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
     idempotencyKey: textOf('idempotency-key'),
     messageId,
   }
-  // An error never quotes a payload, but its author may see what the schema says.
-  const explain = async (error: unknown): Promise<never> => {
-    const issues = isLiteBusError(error, 'PAYLOAD_INVALID')
-      ? await operations.payloadIssues(request).catch(() => [])
-      : []
-    throw issues.length === 0 ? error : new HttpError(400, [messageOf(error), ...issues].join('\n'))
-  }
+  const explain = explainingSchema(visit, request)
   const doubt = doubtOf(fields, [
     request.tenant === copied?.tenantId ? undefined : describePadding('tenant', request.tenant),
     request.orderingKey === copied?.orderingKey

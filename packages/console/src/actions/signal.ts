@@ -1,28 +1,26 @@
 import type { MessageSelection } from '@litebus/operations'
-import type { Permissions } from '../http/access.ts'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
-import {
-  actionForm,
-  buttons,
-  choices,
-  countField,
-  detail,
-  link,
-  reasonField,
-  urlOf,
-} from '../ui/components.ts'
+import { actionForm, detail, link, reasonField, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
-import { parameterForm, planCard, planLayout, selectionSummary } from '../ui/plan.ts'
+import {
+  parameterForm,
+  planCard,
+  planLayout,
+  selectionSummary,
+  choiceRows,
+  isChosen,
+  refusalNotice,
+} from '../ui/plan.ts'
 import { pageSize, type View, type Visit } from '../visit.ts'
-import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
-import { asTypedField, requireExactNumbers } from './as-typed.ts'
+import { approvalOf, confirmationUrl, approvalFields } from './approval.ts'
+import { asTypedField, explainingSchema, requireExactNumbers } from './as-typed.ts'
 import { readSelection, selectionUrl } from './selection.ts'
-
-export const signalPermissions: Permissions = ['act', 'signal']
+import { resultQuery } from './result.ts'
+import { headingOf } from './confirm.ts'
 
 function addressOf({ query }: Visit): Record<'id' | 'step' | 'signal', string> {
   const { id = '', step = '', signal = '' } = Object.fromEntries(query)
@@ -49,7 +47,7 @@ export async function signalPage(visit: Visit): Promise<View> {
       actionForm(
         urlOf('signal', { id, step, signal }),
         'Send signal',
-        payloadFields(visit.versionOf(signal)),
+        payloadFields(visit, signal),
         reasonField(visit),
       ),
     ),
@@ -59,10 +57,9 @@ export async function signalPage(visit: Visit): Promise<View> {
 /** Sends the signal, if its step still waits. */
 export async function confirmSignal(visit: Visit, form: URLSearchParams): Promise<string> {
   const request = { ...addressOf(visit), ...payloadOf(form) }
-  const { count } = await visit.operations.act(
-    { action: 'signal', ...request },
-    { actor: visit.access.actor, reason: reasonOf(form) },
-  )
+  const { count } = await visit.operations
+    .act({ action: 'signal', ...request }, { actor: visit.access.actor, reason: reasonOf(form) })
+    .catch(explainingSchema(visit, { ...request, contract: request.signal }))
   if (count === 0)
     throw new HttpError(409, 'This step has its signal already, or its job has ended. Nothing was changed.')
   return urlOf('message', { axis: 'inbox', id: request.id })
@@ -71,13 +68,12 @@ export async function confirmSignal(visit: Visit, form: URLSearchParams): Promis
 /** The plan of one signal for all workflows of a selection. */
 export async function signalsPage(visit: Visit): Promise<View> {
   const selection = readSelection(visit.query)
-  const keepIfFailed = keepsIfFailed(visit)
+  const keepIfFailed = isChosen(visit.query, 'keepIfFailed')
   const signal = visit.query.get('signal')?.trim() || (await awaitedSignal(selection, visit))
   const plan =
     signal === undefined
       ? undefined
       : await visit.read(visit.operations.preview({ action: 'signal', ...selection, signal, keepIfFailed }))
-  if (plan !== undefined) await requireOperator(visit)
   const query = new URLSearchParams(visit.query)
   query.set('signal', signal ?? '')
   return {
@@ -85,9 +81,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
     section: 'workflows',
     content: planLayout(
       planCard(
-        plan
-          ? `${counted(plan.count, 'workflow')} would get the signal.`
-          : 'Name the signal to see its plan.',
+        plan ? headingOf('signal', plan) : 'Name the signal to see its plan.',
         {
           Selection: selectionSummary(
             selectionFacts(selection),
@@ -95,22 +89,19 @@ export async function signalsPage(visit: Visit): Promise<View> {
             link(selectionUrl('messages', selection), 'Show the selection'),
           ),
           Signal: parameterForm({ ...visit, query }, 'signal', 'Contract of the signal'),
-          'A dead letter': buttons(
-            choices(visit, 'keep-if-failed', keepIfFailed ? 'on' : 'off', ['off', 'on'], (one) =>
-              one === 'on' ? 'Keep it for a redrive' : 'Leave out',
-            ),
-          ),
+          ...choiceRows(visit, plan?.choices ?? [], ['keepIfFailed']),
         },
-        plan?.notes ?? [],
+        plan ? [...plan.omitted, ...plan.notes] : [],
+        refusalNotice(plan?.refusal),
       ),
       plan !== undefined &&
         plan.count > 0 &&
+        plan.refusal === undefined &&
         actionForm(
-          await confirmationUrl(visit, query, plan),
+          confirmationUrl(query, plan),
           `Send ${counted(plan.count, 'signal')}`,
-          payloadFields(visit.versionOf(signal ?? '')),
-          reasonField(visit),
-          needsCount('signal', plan.count) && countField(plan.count),
+          payloadFields(visit, signal ?? ''),
+          approvalFields('signal', visit, plan),
         ),
     ),
   }
@@ -118,25 +109,24 @@ export async function signalsPage(visit: Visit): Promise<View> {
 
 /** Sends the signal to no more workflows than its preview has counted. */
 export async function confirmSignals(visit: Visit, form: URLSearchParams): Promise<string> {
-  const approval = await approvalOf('signal', visit, form)
+  const approval = approvalOf('signal', visit, form)
   const { signal } = addressOf(visit)
-  const { count } = await visit.operations.act(
-    {
-      action: 'signal',
-      ...readSelection(visit.query),
-      ...payloadOf(form),
-      signal,
-      keepIfFailed: keepsIfFailed(visit),
-    },
-    approval,
-  )
-  if (count === 0)
+  const payload = payloadOf(form)
+  const result = await visit.operations
+    .act(
+      {
+        action: 'signal',
+        ...readSelection(visit.query),
+        ...payload,
+        signal,
+        keepIfFailed: isChosen(visit.query, 'keepIfFailed'),
+      },
+      approval,
+    )
+    .catch(explainingSchema(visit, { ...payload, contract: signal }))
+  if (result.count === 0)
     throw new HttpError(409, 'These workflows have the signal already, or have ended. Nothing was changed.')
-  return urlOf('audit', { done: 'signal', changed: String(count) })
-}
-
-function keepsIfFailed({ query }: Visit): true | undefined {
-  return query.get('keep-if-failed') === 'on' || undefined
+  return urlOf('audit', resultQuery('signal', result))
 }
 
 /** The signal for which the first waiting workflow of a selection waits. */
@@ -152,7 +142,8 @@ async function requireOperator({ operations, read }: Visit): Promise<void> {
   if (refusal !== undefined) throw new HttpError(409, `This console may not send signals: ${refusal}.`)
 }
 
-function payloadFields(version: number | undefined): Content {
+function payloadFields(visit: Visit, signal: string): Content {
+  const version = visit.versionOf(signal)
   return [
     tag(
       'label',
@@ -170,7 +161,11 @@ function payloadFields(version: number | undefined): Content {
       'label',
       'Version of the contract',
       element('input', { name: 'version', type: 'number', min: 1, required: true, value: version }),
-      detail('As the workflow declares it. A higher version makes the workflow wait for a deployment.'),
+      detail(
+        version === undefined &&
+          `This console does not have the contract. Enter the version with which the code defines ${signal}, such as 1. `,
+        'A higher version than the workflow knows makes it wait for a deployment.',
+      ),
     ),
     asTypedField(),
   ]

@@ -2,19 +2,24 @@
 import { button, card, notice, table } from '../ui/components.ts'
 import { tag } from '../ui/elements.ts'
 import { parameterForm } from '../ui/plan.ts'
-import { reworded } from '../ui/wording.ts'
+import { withReadableTimes } from '../ui/words.ts'
 import type { View, Visit } from '../visit.ts'
 import { readSelection } from './selection.ts'
 
 /** The value of `from-step` that leads to this page. */
 export const unchosenStep = ''
 
+/** The route of this page, for a form whose button can set only one parameter. */
+export const stepChoiceRoute = 'rerun-step'
+
 /** A workflow can have 1,000 steps. The others are chosen by name. */
 const shownSteps = 50
 
 /** Lets the operator choose among the steps of the first selected workflow, or name another step. */
 export async function stepChoicePage(visit: Visit): Promise<View> {
-  const { query, operations, read } = visit
+  const { operations, read } = visit
+  const query = new URLSearchParams(visit.query)
+  query.set('page', 'rerun')
   const { items } = await read(visit.operations.messages({ ...readSelection(query), limit: 100 }))
   const first = items.find(({ message }) => message.step !== undefined) ?? items[0]
   const details = first && (await read(operations.message('inbox', first.message.id)))
@@ -42,11 +47,11 @@ export async function stepChoicePage(visit: Visit): Promise<View> {
         items.length > 1 ? 'Steps of the first selected workflow' : 'Steps',
         table(steps, 'The selection has no stored steps.', {
           Step: ({ name }) => name,
-          State: ({ text }) => reworded(text),
+          State: ({ text }) => withReadableTimes(text),
           Action: ({ name }) => button(planFrom(name), 'Plan from here…'),
         }),
       ),
-      card('Another step', parameterForm(visit, 'from-step', 'First step to repeat')),
+      card('Another step', parameterForm({ ...visit, query }, 'from-step', 'First step to repeat')),
     ],
   }
 }

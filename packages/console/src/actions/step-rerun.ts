@@ -1,12 +1,11 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
-import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
+import type { PlannedStep, StepRerunRequest } from '@litebus/operations'
 import { button, buttons, card, link, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { onOrOff, parameterForm, selectionSummary, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
-import { permissionsFor } from './catalog.ts'
 import { rerunOf } from './rerun.ts'
 
 const shownSteps = 20
@@ -34,18 +33,9 @@ export function stepRerunOf(query: URLSearchParams): StepRerunRequest | undefine
   }
 }
 
-/** The URL of the plan for one message, for users who may rerun. */
-export function stepRerunUrl(
-  { access }: Visit,
-  { id, state, rerunId }: MessageSummary,
-  step: string,
-): string | undefined {
-  if (state === 'leased' || !permissionsFor('rerun').every((one) => access.permissions.includes(one)))
-    return undefined
-  // A finished copy runs again through its original.
-  return state === 'succeeded' && rerunId !== undefined
-    ? undefined
-    : urlOf('rerun', { id, 'from-step': step, again: 'on' })
+/** The URL of the plan for one message. */
+export function stepRerunUrl(id: string, step: string): string {
+  return urlOf('rerun', { id, 'from-step': step, again: 'on' })
 }
 
 /** The steps of a plan, each with the choices to keep it and to renew it. */

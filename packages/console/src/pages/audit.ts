@@ -8,14 +8,14 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
-import { nameOfEntry, describeLimits } from '@litebus/operations/internal'
+import { nameOfEntry, describeLimits, describeEffects, totalOf } from '@litebus/operations/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
-import { resultNotice } from '../actions/links.ts'
+import { resultNotice } from '../actions/result.ts'
 import { readSelection } from '../actions/selection.ts'
 import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
-import { counted, formatTime } from '../ui/format.ts'
+import { counted, formatTime, formatCount } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
 
@@ -42,7 +42,7 @@ const actionChoices = [
     (name) => [name, labelOf(name).toLowerCase()] as const,
   ),
   ...Object.keys(tones)
-    .filter((name) => !['act', 'edit', 'purge'].includes(name))
+    .filter((name) => !['act', 'edit', 'purge', 'redrive'].includes(name))
     .map((name) => [name, name.replace('Limits', ' limits')] as const),
 ]
 
@@ -63,7 +63,7 @@ export async function auditPage(visit: Visit): Promise<View> {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
     content: [
-      resultNotice(visit),
+      await resultNotice(visit),
       card(
         'Actions of operators, newest first',
         filterBar(visit, filters, { options: { action: actionChoices } }),
@@ -114,15 +114,13 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
   ]
 }
 
-function actionScope({
-  action,
-  subject,
-  axis,
-  messageIds,
-  count = messageIds.length,
-}: ActionRecord): Content {
+function actionScope(record: ActionRecord): Content {
+  const { action, subject, axis, messageIds, count = messageIds.length, effects = {} } = record
   if (messageIds.length === 0) return subject
-  const label = counted(count, action === 'erase' ? 'message' : `${axis} message`)
+  const label =
+    action === 'erase' || totalOf(effects) === 0
+      ? counted(count, 'message')
+      : `${describeEffects(nameOfEntry({ ...record, action }), effects, { isPlan: false, formatCount }).join(' ')}${axis === 'outbox' ? ' In the outbox.' : ''}`
   const idLink = (id: string): Content =>
     withoutMessage.has(action)
       ? id

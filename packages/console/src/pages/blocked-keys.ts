@@ -1,6 +1,6 @@
 import { definedOptions } from '@litebus/core/internal'
-import type { Criteria, HeldKey, MessageSummary, Page } from '@litebus/operations'
-import { messageActions, readOutcomes } from '../actions/links.ts'
+import type { KeyCriteria, HeldKey, MessageSummary, Page } from '@litebus/operations'
+import { readActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
@@ -15,22 +15,18 @@ const heldCursor = 'held-after'
 export async function blockedKeysPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
   const { orderingKey, group, contract, tenant, error, from, before } = readSelection(visit.query)
-  const criteria = definedOptions<Criteria>({ orderingKey, group, contract, tenant, error, from, before })
+  const criteria = definedOptions<KeyCriteria>({ orderingKey, group, contract, tenant, error, from, before })
   const [{ items, next }, held] = await Promise.all([
     read(operations.blockedKeys({ ...criteria, ...requestedPage(visit) })),
     partOf(
       'The held keys',
-      read(operations.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then(async (page) => {
-        const complete = await readOutcomes(
-          visit,
-          page.items.map(({ message }) => message),
-        )
-        return { ...page, items: page.items.map((key) => ({ ...key, message: complete(key.message) })) }
-      }),
-      (page) => heldCard(page, visit),
+      read(operations.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then((page) =>
+        heldCard(page, visit),
+      ),
+      (content) => content,
     ),
   ])
-  const withOutcome = await readOutcomes(
+  const actionsOf = await readActions(
     visit,
     items.map(({ blockedBy }) => blockedBy),
   )
@@ -51,7 +47,7 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
             Waiting: ({ blockedBy, waiting }) => countLink(blockedBy, waiting),
             'Dead letters': ({ blockedBy, deadLetters }) => countLink(blockedBy, deadLetters, 'parked'),
             Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
-            Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: withOutcome(blockedBy) })),
+            Action: ({ blockedBy }) => buttons(...actionsOf(blockedBy)),
           },
           { oneLine: 'Failure' },
         ),
@@ -62,7 +58,11 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
   }
 }
 
-function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Content {
+async function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Promise<Content> {
+  const actionsOf = await readActions(
+    visit,
+    items.map(({ message }) => message),
+  )
   return card(
     'All keys in which messages wait for another',
     table(
@@ -73,7 +73,7 @@ function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Content {
         'Held by': ({ message }) => messageLink(message),
         State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
         Waiting: ({ message, waiting }) => countLink(message, waiting),
-        Action: (key) => buttons(...messageActions(visit, key)),
+        Action: ({ message }) => buttons(...actionsOf(message)),
       },
     ),
     pager(visit, next, heldCursor),

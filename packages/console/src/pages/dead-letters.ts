@@ -1,36 +1,39 @@
-import { sendersKeyOf } from '@litebus/core/internal'
-import type { DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
-import { selectionUrl } from '../actions/selection.ts'
-import { countLetters, filterOf, readCauses, storeOf, withoutCancelled } from '../redrive/selection.ts'
-import {
-  actionLink,
-  button,
-  card,
-  detail,
-  link,
-  notice,
-  pager,
-  relativeTime,
-  table,
-  urlOf,
-} from '../ui/components.ts'
-import { element, tag, tooltip, type Content } from '../ui/elements.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import type { DeadLetterGroup } from '@litebus/redrive'
+import { selectionUrl, storeOf } from '../actions/selection.ts'
+import { actionLink, card, detail, link, pager, relativeTime, table } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
-import { messageLink, searchLink } from '../ui/messages.ts'
-import { pageSize, refreshMs, requestedOffset, slicePage, type View, type Visit } from '../visit.ts'
+import { pageSize, refreshMs, slicePage, type View, type Visit } from '../visit.ts'
+
+const isCancelled = ({ failure }: DeadLetterGroup): boolean => failure.code === cancelledByOperator.code
+const countOf = (groups: readonly DeadLetterGroup[]): number =>
+  groups.reduce((sum, { count }) => sum + count, 0)
 
 export async function deadLettersPage(visit: Visit): Promise<View> {
-  const causes = await readCauses(visit, filterOf({}))
-  const { groups } = causes
+  const { groups, unread, notes } = await visit.read(
+    visit.operations.deadLetters.groups({ places: ['inbox', 'outbox'] }),
+  )
+  // A store that cannot be read must not look like an empty one.
+  if (unread.length > 0) throw new Error(notes.join('; '))
   const { items, next } = slicePage(visit, groups)
-  const failed = countLetters(withoutCancelled(groups))
-  const cancelled = countLetters(groups) - failed
+  const failures = groups.filter((group) => !isCancelled(group))
+  const failed = countOf(failures)
+  const cancelled = countOf(groups) - failed
+  const stores = [...new Set(failures.map(({ place }) => storeOf(place)))].sort()
   return {
     heading: 'Dead letters',
     refreshMs: 3 * refreshMs,
-    tools: groups.length > 1 && failed > 0 && actionLink(visit, urlOf('redrive'), 'Redrive all…'),
+    tools:
+      groups.length > 1 &&
+      stores.map((axis) =>
+        actionLink(
+          visit,
+          selectionUrl('redrive', { axis, state: 'parked' }),
+          stores.includes('outbox') ? `Redrive all of the ${axis}…` : 'Redrive all…',
+        ),
+      ),
     content: [
-      cutOffNotice(causes),
       card(
         `${counted(failed, 'dead letter')}${cancelled > 0 ? ` and ${counted(cancelled, 'cancelled message')}` : ''} by cause`,
         causeTable(visit, items, { withActions: true }),
@@ -45,79 +48,17 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
   }
 }
 
-/** The dead letters of a cause have no cursor, so a page reads all that come before it. */
-const maxListed = 5000
-
-/** The dead letters of one cause. */
-export async function causePage(visit: Visit): Promise<View> {
-  const filter = filterOf(Object.fromEntries(visit.query))
-  const [causes, letters] = await Promise.all([
-    readCauses(visit, filter),
-    visit.read(
-      visit.operations.deadLetters.list({
-        ...filter,
-        limit: Math.min(requestedOffset(visit) + pageSize + 1, maxListed),
-      }),
-    ),
-  ])
-  const total = countLetters(causes.groups)
-  const { items, next } = slicePage(visit, letters)
-  const [cause] = causes.groups
-  return {
-    heading: 'Dead letters of one cause',
-    section: 'dead-letters',
-    tools:
-      cause &&
-      button(
-        selectionUrl('messages', { axis: storeOf(cause.place), state: 'parked', contract: cause.contract }),
-        'All dead letters of this contract',
-      ),
-    content: [
-      cutOffNotice(causes),
-      card('Cause', causeTable(visit, causes.groups, { withActions: true })),
-      card(
-        total > maxListed
-          ? `The first ${formatCount(maxListed)} of ${formatCount(total)} messages`
-          : 'Messages',
-        table(
-          items,
-          'None are left.',
-          {
-            Message: ({ place, messageId, contract }) =>
-              messageLink({ axis: place, id: messageId, contractName: contract }),
-            'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
-            'Idempotency key': ({ idempotencyKey, handlerGroup: group }) =>
-              searchLink(sendersKeyOf({ idempotencyKey, group })),
-            'Correlation id': ({ correlationId }) => searchLink(correlationId),
-            Tenant: ({ tenantId }) => tenantId,
-            Partition: ({ storePartition }) => storePartition,
-            Error: ({ errorText }) => errorText && element('span', { title: tooltip(errorText) }, errorText),
-            Attempts: ({ attempts }) => attempts,
-            Since: ({ deadSince }) => relativeTime(deadSince, visit),
-          },
-          { oneLine: 'Error' },
-        ),
-        pager(visit, next),
-      ),
-    ],
-  }
-}
-
-function cutOffNotice({ cutOff }: DeadLetterOverview): Content {
-  return cutOff.map((place) => notice('warning', `The ${place} has more dead letters than are counted here.`))
-}
-
 export function causeTable(
   visit: Visit,
   groups: readonly DeadLetterGroup[],
   { withActions }: { withActions: boolean },
 ): Content {
   const to = (page: string, { place, groupId }: DeadLetterGroup): string =>
-    urlOf(page, { place, cause: groupId })
+    selectionUrl(page, { axis: storeOf(place), state: 'parked', cause: groupId })
   return [
     table(groups.slice(0, pageSize), 'No dead letters.', {
       Cause: (group) => [
-        link(to('cause', group), tag('code', group.failure.code)),
+        link(to('messages', group), tag('code', group.failure.code)),
         group.errors?.map(({ text, count }) => detail(`${formatCount(count)} × ${text}`)) ??
           detail(group.errorText),
       ],
@@ -130,10 +71,7 @@ export function causeTable(
       Newest: ({ newest }) => relativeTime(newest, visit),
       // In a plan, this would read as the redrives of the selected messages.
       ...(withActions && { Redrives: ({ redrives }: DeadLetterGroup) => redrives }),
-      Action: (group) =>
-        withActions &&
-        withoutCancelled([group]).length > 0 &&
-        actionLink(visit, to('redrive', group), 'Redrive…'),
+      Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
     }),
     groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),
   ]

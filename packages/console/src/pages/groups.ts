@@ -1,7 +1,6 @@
 import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
-import { selectionUrl } from '../actions/selection.ts'
-import { storeOf } from '../redrive/selection.ts'
+import { selectionUrl, storeOf } from '../actions/selection.ts'
 import { badge, buttons, card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatDuration, formatElapsed, formatEstimate } from '../ui/format.ts'

@@ -1,7 +1,6 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { FailureCriteria } from '@litebus/operations'
-import { readSelection } from '../actions/selection.ts'
-import { storeOf } from '../redrive/selection.ts'
+import { readSelection, storeOf } from '../actions/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
 import { card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'

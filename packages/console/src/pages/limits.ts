@@ -69,12 +69,17 @@ export function limitsPage(visit: Visit): Promise<View> {
         field('concurrency', concurrency),
         field('globalConcurrency', globalConcurrency, 'A number, or “none” for no limit.'),
         field('max', rateLimit && rateLimit.max, 'In all instances. A number, or “none” for no limit.'),
-        field('seconds', (rate?.perMs ?? 1000) / 1000),
+        field('seconds', secondsOf(rateLimit)),
         field('burst', rate?.burst, 'Starts at once after an idle time. If empty, those of 100 ms.'),
         reasonField(visit),
       ),
     ]
   })
+}
+
+/** The period with which the form begins. */
+function secondsOf(rate: LimitOverride['rateLimit']): number {
+  return rate ? rate.perMs / 1000 : 1
 }
 
 export function resetLimitsPage(visit: Visit): Promise<View> {
@@ -112,7 +117,16 @@ function field(name: Field, value: number | false | undefined, hint?: string): C
 }
 
 export async function changeLimits(visit: Visit, form: URLSearchParams): Promise<string> {
-  await visit.operations.setLimits({ ...requestOf(visit, form), ...patchOf(form) })
+  const request = requestOf(visit, form)
+  const patch = patchOf(form)
+  const { rateLimit } = (await visit.read(visit.operations.limits(request.group))).limitChange?.override ?? {}
+  const seconds = form.get('seconds')?.trim()
+  if (patch.rateLimit === null && seconds && Number(seconds) !== secondsOf(rateLimit))
+    throw new HttpError(
+      400,
+      `A period applies only together with “${labels.max}”. Fill in both. Nothing was changed.`,
+    )
+  await visit.operations.setLimits({ ...request, ...patch })
   return urlOf('groups')
 }
 

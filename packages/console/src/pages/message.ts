@@ -1,10 +1,10 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
 import { nameOfEntry } from '@litebus/operations/internal'
+import { cancelledByOperator } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
-import { keptSignalLink, messageActions, offer, readOutcomes, resultNotice } from '../actions/links.ts'
+import { messageActions, offer, readActions } from '../actions/links.ts'
 import { copyLink, repeatNotice } from '../actions/send.ts'
 import { HttpError } from '../http/errors.ts'
-import { storeOf } from '../redrive/selection.ts'
 import {
   badge,
   button,
@@ -21,12 +21,14 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime, formatElapsed } from '../ui/format.ts'
 import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '../ui/messages.ts'
-import { reworded } from '../ui/wording.ts'
+import { withReadableTimes } from '../ui/words.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
 import { messageLinks } from './message-links.ts'
 import { offersPayloads, payloadSection } from './payload-slots.ts'
 import { stepsSection } from './steps.ts'
+import { storeOf } from '../actions/selection.ts'
+import { resultNotice } from '../actions/result.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
   deadLettered: 'bad',
@@ -62,21 +64,16 @@ export async function messagePage(visit: Visit): Promise<View> {
       button(urlOf('search', { q: id }), 'Causes and effects'),
       messageLinks(visit, message),
       copyLink(visit, message),
-      keptSignalLink(visit, details),
       messageActions(visit, details),
-      state !== 'leased' && [
-        state !== 'succeeded' && state !== 'parked' && offer(visit, 'correct', { axis, id }),
-        offer(visit, 'purge', { axis, id }),
-      ],
     ],
     content: [
-      resultNotice(visit),
+      await resultNotice(visit),
       repeatNotice(visit),
       details.warning && notice('warning', details.warning),
       reason &&
         notice(
           reason.remedy !== undefined ? 'bad' : message.outcome === 'cancelled' ? 'info' : tones[reason.code],
-          tag('strong', reworded(reason.text)),
+          tag('strong', withReadableTimes(reason.text)),
           failure && tag('p.error', tag('code', failure.code), ' ', failure.text),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
@@ -100,10 +97,10 @@ export async function messagePage(visit: Visit): Promise<View> {
 }
 
 async function blocker(message: MessageSummary, visit: Visit): Promise<Content> {
-  const withOutcome = await readOutcomes(visit, [message])
+  const actionsOf = await readActions(visit, [message])
   return [
     facts({ 'Waits for': messageLink(message), 'Last failure': lastFailure(message) }),
-    buttons(...messageActions(visit, { message: withOutcome(message) })),
+    buttons(...actionsOf(message)),
   ]
 }
 
@@ -160,10 +157,16 @@ function timeline(
       one,
     ]),
   )
-  for (const { at, attempt, code, text } of attempts.values()) {
-    events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
-  }
-  for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
+  for (const { at, attempt, code, text } of attempts.values())
+    // A store records a cancellation like a failure.
+    if (code !== cancelledByOperator.code)
+      events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
+  for (const past of pastFailures)
+    events.push(
+      past.failures.at(-1)?.code === cancelledByOperator.code
+        ? { at: past.at, tone: 'info', title: 'Cancelled' }
+        : { at: past.at, tone: 'bad', title: 'Became a dead letter' },
+    )
   for (const { at, actor, reason, ...entry } of actions)
     events.push({ at, tone: 'info', title: `${labelOf(nameOfEntry(entry))} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
@@ -181,7 +184,7 @@ function timeline(
       message.outcome === 'cancelled' || job?.isCancelled === true
         ? { at: endedAt, tone: 'info', title: 'Cancelled' }
         : state === 'parked'
-          ? { at: endedAt, tone: 'bad', title: 'Dead-lettered' }
+          ? { at: endedAt, tone: 'bad', title: 'Became a dead letter' }
           : { at: endedAt, tone: 'good', title: 'Succeeded' },
     )
   }

@@ -1,10 +1,8 @@
 import { isUuid, contractScope, sendersKeyOf } from '@litebus/core/internal'
-import type { MessageSelection, WorkCount } from '@litebus/operations'
-import { describeGaps, findNearby } from '@litebus/operations/internal'
-import { repairOf } from '@litebus/processing/internal'
+import { describeNote, type MessageSelection, type WorkCount } from '@litebus/operations'
+import { noteOnGaps, findNearby } from '@litebus/operations/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
-import { readSelection, selectionBy, selectionUrl, type Filters } from '../actions/selection.ts'
-import { redriveAllLink } from '../redrive/selection-of-list.ts'
+import { readSelection, selectionUrl, type Filters } from '../actions/selection.ts'
 import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
@@ -15,6 +13,7 @@ import { requestedPage, type Redirect, type View, type Visit } from '../visit.ts
 import { changeLink } from './pause.ts'
 import { offersPayloads, payloadStartCell, payloadStartSource } from './payload-slots.ts'
 import { isOfUnfinished, stateTabs } from './state-tabs.ts'
+import { findByShortId } from './short-ids.ts'
 
 const filters = [
   'axis',
@@ -25,6 +24,11 @@ const filters = [
   'tenant',
   'key',
   'message',
+  'correlation-id',
+  'idempotency-key',
+  'source-id',
+  'causation-id',
+  'cause',
   'why',
   'step',
   'activity',
@@ -38,7 +42,17 @@ const filters = [
 const dimensions = ['state', 'group', 'contract', 'tenant', 'step'] as const
 
 /** The fields in which the search field looks for a text, in this order. */
-const searched = ['contract', 'orderingKey', 'tenant', 'group', 'step', 'error'] as const
+const searched = [
+  'contract',
+  'orderingKey',
+  'tenant',
+  'group',
+  'step',
+  'correlationId',
+  'idempotencyKey',
+  'sourceId',
+  'error',
+] as const
 
 /** Lists a selection. It is counted exactly only on request, since that reads all its messages. */
 export async function messagesPage(visit: Visit): Promise<View | Redirect> {
@@ -48,13 +62,14 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const text = visit.query.get('find')
   if (text !== null) return { location: selectionUrl(page, await narrowed(selection, text.trim(), visit)) }
   const by = dimensions.find((one) => one === visit.query.get('by'))
-  const [{ items, next, coverage }, counts] = await Promise.all([
+  const [listed, counts] = await Promise.all([
     visit.read(operations.messages({ ...selection, ...requestedPage(visit) })),
     by &&
       partOf('The counts', visit.read(operations.counts(by, selection)), (found) =>
         countLinks(page, found, by, selection),
       ),
   ])
+  const { items, next, coverage } = listed
   const nearby =
     items.length === 0 && next === undefined
       ? await visit.read(findNearby(operations, selection)).catch(() => [])
@@ -75,9 +90,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
     offersPayloads: offersPayloads(visit),
     tools: [
       selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
-      (next !== undefined || items.some(({ message }) => repairOf(message) === 'redrive')) &&
-        redriveAllLink(visit, selection),
-      selectionActions(visit, selection, items),
+      selectionActions(visit, selection, listed),
     ],
     content: tag(
       'section.card.list',
@@ -105,7 +118,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
         detail(
           `Searched ${counted(coverage.examined, 'message')}, ${next !== undefined && coverage.reached ? `as far as ${formatTime(coverage.reached)}` : 'to the end'}.`,
         ),
-        describeGaps(coverage).map((gap) => notice('warning', gap)),
+        noteOnGaps(coverage).map((gap) => notice('warning', describeNote(gap))),
       ],
       nearby.map(nearbyLink),
       items.length + nearby.length === 0 && isOfUnfinished(selection) && otherStates(selection),
@@ -121,30 +134,32 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
 }
 
 /**
- * Adds a text to a selection, as the first unused field in which a message has it. No field selects by idempotency key, correlation id
- * or sender's id, so such a text becomes the ids of its messages. Without a match, the text is an ordering key.
+ * Adds a text to a selection, as the first unused field in which a listed message has it. The result is a filter of the store, so it
+ * selects all matches, however many there are. Without a match, it is the field in which a message in another state has the text.
  */
 async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
   if (text === '') return selection
-  const candidates: MessageSelection[] = [
-    ...(isUuid(text.toLowerCase()) ? [{ ids: [text.toLowerCase()] }] : []),
+  const { operations, read } = visit
+  const byId = isUuid(text.toLowerCase()) ? [{ ids: [text.toLowerCase()] }] : []
+  for (const candidate of [
+    ...byId,
     ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
-  ]
-  for (const candidate of candidates) {
-    const { items } = await visit.read(
-      visit.operations.messages({ ...selectionBy({ ...selection, ...candidate }), limit: 1 }),
-    )
+  ]) {
+    const { items } = await read(operations.messages({ ...selection, ...candidate, limit: 1 }))
     if (items.length > 0) return { ...selection, ...candidate }
   }
-  const found = await visit.read(visit.operations.find(text, { allTenants: true }))
-  const ids = found.items
-    .filter(
-      (one) =>
-        one.axis === selection.axis && [sendersKeyOf(one), one.correlationId, one.sourceId].includes(text),
-    )
-    .map(({ id }) => id)
-  if (ids.length > 0) return { ...selection, ids }
-  return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
+  const [shown] = await findByShortId(visit, text, [selection])
+  if (shown !== undefined) return { ...selection, ids: [shown.id] }
+  const other = (await read(operations.find(text, { allTenants: true }))).items.find(
+    ({ axis }) => axis === selection.axis,
+  )
+  const values = other && {
+    correlationId: other.correlationId,
+    idempotencyKey: sendersKeyOf(other),
+    sourceId: other.sourceId,
+  }
+  const [field] = Object.entries(values ?? {}).find(([, value]) => value === text) ?? []
+  return { ...selection, ...(field === undefined ? (byId[0] ?? { orderingKey: text }) : { [field]: text }) }
 }
 
 function countLinks(

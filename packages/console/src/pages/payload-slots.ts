@@ -2,12 +2,12 @@
 import { isUtf8 } from 'node:buffer'
 import { isEncrypted } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageSummary } from '@litebus/operations'
-import { storeOf } from '../redrive/selection.ts'
 import { card, link, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { slot, slotSource } from '../ui/slots.ts'
 import type { Slots, Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
+import { storeOf } from '../actions/selection.ts'
 
 const maxCharacters = 200
 

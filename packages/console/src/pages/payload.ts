@@ -1,11 +1,11 @@
 import type { MessagePayload } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
-import { storeOf } from '../redrive/selection.ts'
 import { button, card, notice, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { View, Visit } from '../visit.ts'
+import { storeOf } from '../actions/selection.ts'
 
 /** Reads the payload that the URL names. */
 export async function readPayload({

@@ -38,19 +38,23 @@ const statusBadge = ({ status, isStuck }: SagaSummary): Content =>
 
 export async function sagasPage(visit: Visit): Promise<View> {
   const { query, read } = visit
-  const key = query.get('q') || undefined
+  const key = query.get('q')?.trim() ? String(query.get('q')) : undefined
   const { tenant, encryptionKey } = readSelection(query)
   const status =
     sagaStatuses.find((one) => one === query.get('status')) ??
     ((key ?? encryptionKey) === undefined ? 'running' : undefined)
   const show = query.get('show') === 'stuck' ? 'stuck' : 'all'
-  const page = await read(
-    visit.operations.sagas({
-      ...requestedPage(visit),
-      ...definedOptions<SagaCriteria>({ key, tenant, encryptionKey, status }),
-      stuck: show === 'stuck',
-    }),
-  )
+  const search = (wanted: string | undefined) =>
+    read(
+      visit.operations.sagas({
+        ...requestedPage(visit),
+        ...definedOptions<SagaCriteria>({ key: wanted, tenant, encryptionKey, status }),
+        stuck: show === 'stuck',
+      }),
+    )
+  // A key may end with a space, so a pasted one is trimmed only if it matches nothing as it is.
+  const exact = await search(key)
+  const page = exact.items.length > 0 || key === key?.trim() ? exact : await search(key?.trim())
   return {
     heading: 'Sagas',
     refreshMs,

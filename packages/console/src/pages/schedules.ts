@@ -42,12 +42,21 @@ export async function schedulesPage(visit: Visit): Promise<View> {
   const { operations, query, read } = visit
   const key = query.get('q') || undefined
   const { contract, tenant, encryptionKey, from, before } = readSelection(query)
+  // An index finds a whole key. A part of one is looked for page by page.
+  const isWhole = key === undefined || (await read(operations.timers({ key, limit: 1 }))).items.length > 0
   const [schedules, timers] = await read(
     Promise.all([
       readSchedules(visit),
       operations.timers({
         ...requestedPage(visit),
-        ...definedOptions<TimerCriteria>({ key, contract, tenant, encryptionKey, from, before }),
+        ...definedOptions<TimerCriteria>({
+          ...(isWhole ? { key } : { keyContains: key.trim() }),
+          contract,
+          tenant,
+          encryptionKey,
+          from,
+          before,
+        }),
       }),
     ]),
   )

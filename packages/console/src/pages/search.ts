@@ -1,14 +1,22 @@
-import type { FindRequest, Operations } from '@litebus/operations'
+import type { FindRequest, Operations, MessageSelection } from '@litebus/operations'
 import { followMessage, type Trail } from '@litebus/operations/internal'
-import { card, currentUrl, empty, link, notice, pager, partOf } from '../ui/components.ts'
+import { card, currentUrl, empty, link, notice, pager, partOf, detail } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { messageTable } from '../ui/messages.ts'
 import { trailCard } from '../ui/trail.ts'
 import { pageSize, refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { timerTable } from './schedules.ts'
+import { examinedForShortId, findByShortId, isShortId } from './short-ids.ts'
+import { formatCount } from '../ui/format.ts'
 
 const hint =
   'Enter a complete message id, sender’s id, ordering key, idempotency key, correlation id or timer key.'
+
+const allLists = (['inbox', 'outbox'] as const).flatMap((axis) =>
+  [{}, { state: 'parked' }, { state: 'cancelled' }, { state: 'succeeded' }].map(
+    (state) => ({ axis, ...state }) as MessageSelection,
+  ),
+)
 
 export async function searchPage(visit: Visit): Promise<View> {
   const { query, services, name = '' } = visit
@@ -48,6 +56,8 @@ async function ownMatches(search: string, visit: Visit): Promise<Content> {
       operations.timers({ key: search, limit: pageSize }),
     ]),
   )
+  const isShort = found.items.length === 0 && by === undefined && isShortId(search.trim())
+  const items = isShort ? await findByShortId(visit, search.trim(), allLists) : found.items
   return [
     // The first page has this notice for all services together.
     query.has('after') && found.isNarrowed && narrowedNotice(visit),
@@ -58,7 +68,11 @@ async function ownMatches(search: string, visit: Visit): Promise<Content> {
       ),
     card(
       `Messages ${name === undefined ? '' : `of ${name} `}${by === undefined ? 'for' : 'caused by'} “${search}”, newest first`,
-      messageTable(visit, found.items, `No message matches. ${hint}`),
+      messageTable(visit, items, `No message matches. ${hint}`),
+      isShort &&
+        detail(
+          `The end of an id is looked for only among the first ${formatCount(examinedForShortId)} messages of each state.`,
+        ),
       pager(visit, found.next),
     ),
   ]

@@ -4,7 +4,7 @@ import { selectionUrl } from '../actions/selection.ts'
 import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notice } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { problemsOf } from '../ui/problem-banner.ts'
-import { reworded } from '../ui/wording.ts'
+import { withReadableTimes } from '../ui/words.ts'
 import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { alarmLinks } from './acknowledge.ts'
 
@@ -22,7 +22,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
       'No other problems found.',
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
-        Problem: ({ problem }) => reworded(problem),
+        Problem: ({ problem }) => withReadableTimes(problem),
         Remedy: ({ remedy }) => remedy.split('\n').map((line) => tag('div', line)),
         Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
       },
@@ -46,7 +46,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
 export function stallNotice(stall: Stall, visit: Visit): Content {
   return notice(
     stall.cause === 'paused' ? 'warning' : 'bad',
-    tag('p', reworded(stall.problem)),
+    tag('p', withReadableTimes(stall.problem)),
     tag('strong', stall.remedy),
     buttons(...nextSteps(stall, visit)),
   )

@@ -1,6 +1,6 @@
 /* The tabs of the message list. Their counts come with a request of their own, so that the list does not wait for them. */
 import type { BoundedCount, MessageSelection } from '@litebus/operations'
-import { readSelection, selectionBy, selectionUrl, type Filters } from '../actions/selection.ts'
+import { readSelection, selectionBy, selectionUrl, unfinished, type Filters } from '../actions/selection.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
@@ -23,10 +23,11 @@ export function isOfUnfinished({
   why,
   activity,
   outcome,
+  cause,
   handledFrom,
   handledBefore,
 }: Filters): boolean {
-  return (state ?? ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) === undefined
+  return (state ?? ids ?? why ?? activity ?? outcome ?? cause ?? handledFrom ?? handledBefore) === undefined
 }
 
 function tabsOf(selection: MessageSelection): Tab[] {
@@ -40,11 +41,16 @@ function tabsOf(selection: MessageSelection): Tab[] {
       ...selection,
       ...stateless,
       ...(filters.state !== 'succeeded' && timeless),
+      // Only dead letters have a cause.
+      ...(filters.state !== 'parked' && { cause: undefined }),
       ...filters,
     }),
   })
   return [
-    tab(selection.ids ? 'Any state' : 'Unfinished', isOfUnfinished({ ...selection, ids: undefined })),
+    tab(
+      selection.ids ? 'Any state' : 'Unfinished',
+      isOfUnfinished({ ...selection, ids: undefined }) || String(selection.state) === unfinished,
+    ),
     ...stateNames.flatMap((state) => [
       tab(
         stateLabel(state),
@@ -56,7 +62,9 @@ function tabsOf(selection: MessageSelection): Tab[] {
         ? [tab('Retrying a step', selection.activity === 'retry', { activity: 'retry' })]
         : []),
     ]),
-    tab(outcomeLabel('cancelled'), selection.outcome === 'cancelled', { outcome: 'cancelled' }),
+    tab(outcomeLabel('cancelled'), [selection.state, selection.outcome].includes('cancelled'), {
+      outcome: 'cancelled',
+    }),
   ]
 }
 

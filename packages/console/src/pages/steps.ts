@@ -1,13 +1,13 @@
-import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
-import { signalPermissions } from '../actions/signal.ts'
+import type { MessageDetails, MessageSummary, StepSummary, MessageAction } from '@litebus/operations'
+import { mayPerform } from '../actions/links.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
 import { buttons, card, detail, link, unavailable, urlOf, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { counted, formatElapsed, formatTime } from '../ui/format.ts'
+import { counted, formatCount, formatElapsed, formatTime } from '../ui/format.ts'
 import { stateBadge, unknownHandlerName } from '../ui/messages.ts'
 import { formatPayload } from '../ui/payload.ts'
-import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
-import { reworded } from '../ui/wording.ts'
+import { scaleOf, timeAxisOf, trackOf, type Bar, type TimeAxis } from '../ui/time-axis.ts'
+import { withReadableTimes } from '../ui/words.ts'
 import type { Visit } from '../visit.ts'
 
 /** A long workflow shows this many steps at each end, and of those between that have not finished. */
@@ -27,7 +27,7 @@ const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
 
 /** The part of the message page that draws the steps of a workflow on a time axis, beside their values. */
 export async function stepsSection(
-  { message, steps, assumesHandlerName }: MessageDetails,
+  { message, steps, assumesHandlerName, allowedActions }: MessageDetails,
   visit: Visit,
 ): Promise<Content> {
   if (steps === undefined) return undefined
@@ -43,7 +43,7 @@ export async function stepsSection(
     ...barsOf(step, end),
     ...(step.children ?? []).map((child) => barOfChild(child, end)),
   ])
-  const axis = { from: Math.min(...bars.map(({ from }) => from)), to: Math.max(...bars.map(({ to }) => to)) }
+  const axis = timeAxisOf(bars)
   const shown = new Set(visit.query.has('all-steps') ? steps : excerptOf(steps, message))
   const rows = steps.map((step, index) => {
     if (shown.has(step))
@@ -53,9 +53,10 @@ export async function stepsSection(
           axis,
           end,
           valueLink(message, step, values.get(step.name)),
-          linksOf(step, message, visit),
+          linksOf(step, message.id, allowedActions, visit),
         ),
         step.children?.map((child) => childRow(child, axis, end)),
+        moreChildren(step, message),
       ]
     if (!shown.has(steps[index - 1] ?? step)) return undefined
     const omitted = steps.slice(index).findIndex((one) => shown.has(one))
@@ -81,6 +82,7 @@ export async function stepsSection(
       ),
       rows,
     ),
+    axis.isShortened && detail('Long waits are drawn shorter than they were.'),
   )
 }
 
@@ -133,12 +135,13 @@ function barOfChild({ state, createdAt, endedAt, contractName: label }: MessageS
 
 function stepRow(
   step: StepSummary,
-  axis: Period,
+  axis: TimeAxis,
   end: number,
   value: Content,
   links: readonly Content[],
 ): Content {
-  const { name, text, state = 'finished', stepId, error } = step
+  const { name, text, state = 'finished', stepId, error, attempts = [] } = step
+  const failures = attempts.flatMap(({ failureCode }) => failureCode ?? [])
   const bars = barsOf(step, end)
   return tag(
     'li',
@@ -147,9 +150,10 @@ function stepRow(
       buttons(tag('strong', name), links),
       tag(
         state === 'failed' ? 'small.bad' : 'small',
-        reworded(text),
+        withReadableTimes(text),
         ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
       ),
+      failures.length > 0 && tag('small', 'Failed attempts: ', failures.join(', ')),
       stepId && tag('small', 'stepId ', tag('code', stepId)),
     ),
     trackOf(axis, bars),
@@ -171,31 +175,48 @@ function valueLink(
   return element('a.value', { href: urlOf('step-value', { id, step }) }, tag('code', start))
 }
 
-function childRow(child: MessageSummary, axis: Period, end: number): Content {
+function childRow(child: MessageSummary, axis: TimeAxis, end: number): Content {
   const { id, contractName, failures, step } = child
   const note = failures.at(-1)?.code ?? step?.name
+  const bar = barOfChild(child, end)
   return tag(
     'li.child',
     buttons(
       link(urlOf('message', { axis: child.axis, id }), contractName),
       stateBadge(child),
-      note && detail(note),
+      detail(note && `${note} · `, formatElapsed(Math.max(0, bar.to - bar.from))),
     ),
-    trackOf(axis, [barOfChild(child, end)]),
+    trackOf(axis, [bar]),
+  )
+}
+
+function moreChildren({ children = [], childCount = 0 }: StepSummary, { id }: MessageSummary): Content {
+  return (
+    childCount > children.length &&
+    tag(
+      'li.child',
+      buttons(
+        detail(`${formatCount(children.length)} of ${counted(childCount, 'child job')} are listed.`),
+        link(urlOf('search', { q: children[0]?.causationId ?? id, caused: '' }), 'Show all'),
+      ),
+    )
   )
 }
 
 function linksOf(
   { name: step, state, signals = [] }: StepSummary,
-  message: MessageSummary,
+  id: string,
+  offered: readonly MessageAction[],
   visit: Visit,
 ): Content[] {
-  const { id } = message
-  const { permissions } = visit.access
-  const rerun = state === 'finished' || state === 'failed' ? stepRerunUrl(visit, message, step) : undefined
+  const mayRerun = offered.includes('rerunFromStep') && mayPerform(visit, 'rerun')
   return [
-    rerun && link(rerun, 'Rerun from here…'),
-    signalPermissions.every((one) => permissions.includes(one)) &&
+    mayRerun &&
+      (state === 'finished' || state === 'failed') &&
+      link(stepRerunUrl(id, step), 'Rerun from here…'),
+    // A branch can wait for a signal beside the current step. A dead letter takes one only for its redrive.
+    offered.includes('cancel') &&
+      mayPerform(visit, 'signal') &&
       signals.map((signal) => link(urlOf('signal', { id, step, signal }), `Send ${signal}…`)),
   ]
 }

@@ -1,28 +1,69 @@
+/* A redrive outlasts its request, so its confirmation leads to a page that follows it. */
+import {
+  describeNote,
+  type ActionApproval,
+  type AuditEntry,
+  type Bounds,
+  type Effects,
+  type MessageSelection,
+} from '@litebus/operations'
+import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { HttpError, messageOf } from '../http/errors.ts'
-import { actionForm, actionLink, card, detail, facts, notice, stat, table, urlOf } from '../ui/components.ts'
+import {
+  actionForm,
+  actionLink,
+  card,
+  detail,
+  facts,
+  link,
+  notice,
+  stat,
+  table,
+  urlOf,
+} from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
+import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatCount } from '../ui/format.ts'
-import { failureText, searchLink } from '../ui/messages.ts'
+import { failureText } from '../ui/messages.ts'
+import { selectionSummary } from '../ui/plan.ts'
+import { consoleWords } from '../ui/words.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
 import { problemsOf, type StartedRedrive } from './runs.ts'
-import { listSummary, readFilter } from './selection-of-list.ts'
-import { countLetters, findAudited, readCauses, selectionOf, totalOf, withoutCancelled } from './selection.ts'
 
 const frame = { heading: 'Redrive', section: 'dead-letters' }
 
+/** The selection of a redrive, with the states in which its messages can be. */
+export function deadLettersOf(query: URLSearchParams): MessageSelection {
+  const selection = readSelection(query)
+  return {
+    ...selection,
+    state: selection.state ?? (selection.ids === undefined ? 'parked' : ['parked', 'cancelled']),
+  }
+}
+
+/** Starts a redrive in the background, and returns the URL of its progress. */
+export async function startRedrive(
+  { operations, runs, query, read }: Visit,
+  action: StartedRedrive['action'],
+  approval: ActionApproval & Bounds,
+): Promise<string> {
+  const { refusal, causes = [] } = await read(operations.preview(action))
+  if (refusal !== undefined) throw new HttpError(403, describeNote(refusal, consoleWords))
+  const url = selectionUrl('progress', readSelection(query), { 'action-id': approval.actionId })
+  runs.start({ operations, action, approval, causes, url })
+  return url
+}
+
 /** Follows a redrive. Only the replica that runs it knows its outcomes; the others show what the storage has. */
 export async function progressPage(visit: Visit): Promise<View> {
-  const id = visit.query.get('id') ?? ''
+  const id = visit.query.get('action-id') ?? ''
   const run = visit.runs.get(id)
   return run === undefined ? await storedProgress(id, visit) : await ownProgress(run, visit)
 }
 
+/** All figures count the selected dead letters. Their relatives have a sentence of their own. */
 async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
-  const { plan, reports, isRunning } = run
-  // The reports count only the selected dead letters.
-  const moved =
-    (plan.revivedRelatives === undefined ? undefined : (await findAudited(visit, plan.redriveId))?.count) ??
-    total(run, 'moved')
+  const { approval, causes, reports, isRunning } = run
   const mayStop = isRunning && visit.access.permissions.includes('act')
   return {
     ...frame,
@@ -30,36 +71,35 @@ async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
     content: [
       isRunning
         ? notice('info', tag('strong', 'Running. You can leave this page.'))
-        : await outcome(run, moved, visit),
+        : await outcome(run, visit),
       card(
         'Progress',
         tag(
           'div.stats',
-          stat('Approved', totalOf(plan)),
-          stat('Requeued', moved),
+          stat('Approved', approval.limit),
+          stat('Redriven', total(run, 'moved')),
           stat('Succeeded', total(run, 'completed')),
+          total(run, 'advanced') > 0 && stat('Still running', total(run, 'advanced')),
           stat('Failed again', total(run, 'failedAgain'), urlOf('dead-letters')),
         ),
-        element('progress', { value: moved, max: totalOf(plan), 'aria-label': 'Requeued' }),
-        table(
-          plan.groups.slice(0, pageSize).map((group) => ({ group, report: reports.get(group.groupId) })),
-          '',
-          {
-            Cause: ({ group }) => failureText(group.failure.code, group.contract),
-            Approved: ({ group }) => group.count,
-            Requeued: ({ report }) => report?.moved ?? 0,
-            Succeeded: ({ report }) => report?.completed ?? 0,
-            Skipped: ({ report }) =>
-              Object.entries(report?.kept ?? {})
-                .map(([code, count]) => `${formatCount(count)} ${code}`)
-                .join(', ') || undefined,
+        element('progress', { value: total(run, 'moved'), max: approval.limit, 'aria-label': 'Redriven' }),
+        table(reports.slice(0, pageSize), 'No cause has begun.', {
+          Cause: ({ groupId }) => {
+            const cause = causes.find((one) => one.groupId === groupId)
+            return failureText(cause?.failure.code ?? groupId, cause?.contract)
           },
-        ),
-        plan.groups.length > pageSize &&
-          detail(`And ${counted(plan.groups.length - pageSize, 'more cause')}.`),
-        mayStop && actionForm(urlOf('stop', { id: plan.redriveId }), 'Stop'),
+          Approved: ({ chosen }) => chosen,
+          Redriven: ({ moved }) => moved,
+          Succeeded: ({ completed }) => completed,
+          Stayed: ({ kept }) =>
+            Object.entries(kept)
+              .map(([code, count]) => `${formatCount(count)} ${code}`)
+              .join(', ') || undefined,
+        }),
+        reports.length > pageSize && detail(`And ${counted(reports.length - pageSize, 'more cause')}.`),
+        mayStop && actionForm(urlOf('stop', { id: approval.actionId }), 'Stop'),
       ),
-      approvalCard(plan.redriveId, run, visit),
+      approvalCard(approval.actionId, approval, visit),
     ],
   }
 }
@@ -68,47 +108,61 @@ function total(
   { reports }: StartedRedrive,
   field: 'moved' | 'completed' | 'advanced' | 'failedAgain',
 ): number {
-  return [...reports.values()].reduce((sum, report) => sum + (report[field] ?? 0), 0)
+  return reports.reduce((sum, report) => sum + (report[field] ?? 0), 0)
 }
 
-async function outcome(run: StartedRedrive, moved: number, visit: Visit): Promise<Content> {
-  const succeeded = total(run, 'completed')
-  const advanced = total(run, 'advanced')
-  const pending = total(run, 'moved') - succeeded - advanced - total(run, 'failedAgain')
-  const { count } = run.plan
-  const further = advanced > 0 ? ` ${counted(advanced, 'job')} got further, and will continue.` : ''
-  const relatives = moved - total(run, 'moved')
-  const result =
-    relatives > 0
-      ? `${counted(moved, 'dead letter')} were retried, including ${counted(relatives, 'parent or child job')}. Of the ${formatCount(count)} selected, ${formatCount(succeeded)} succeeded.${further}`
-      : `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.${further}`
+async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
+  const { approval, result } = run
+  const [moved, succeeded, advanced] = [total(run, 'moved'), total(run, 'completed'), total(run, 'advanced')]
+  const pending = moved - succeeded - advanced - total(run, 'failedAgain')
+  const earlier = (result?.count ?? moved) - moved
   const problems = [...problemsOf(run), ...(await leftovers(run, visit))]
-  if (problems.length === 0 && succeeded + advanced === count)
-    return notice('good', tag('strong', `Finished: ${result}`))
+  const isFinished = problems.length === 0 && earlier + succeeded + advanced === approval.limit
   return notice(
-    'warning',
-    tag('strong', `Incomplete: ${result}`),
+    isFinished ? 'good' : 'warning',
+    tag(
+      'strong',
+      `${isFinished ? 'Finished' : 'Incomplete'}: ${formatCount(succeeded)} of ${counted(approval.limit, 'message')} succeeded.`,
+    ),
+    advanced > 0 && tag('p', `${counted(advanced, 'job')} got further, and will continue.`),
+    earlier > 0 && tag('p', `Redriven by an earlier submit of this form: ${formatCount(earlier)}.`),
+    relativesOf(result?.effects),
     problems.map((problem) => tag('p', problem)),
-    pending > 0 && tag('p', `${counted(pending, 'requeued message')} had no outcome yet and stayed queued.`),
-    planAgain(visit),
+    pending > 0 && tag('p', `${counted(pending, 'redriven message')} had no outcome yet and stayed queued.`),
+    !isFinished && planAgain(visit),
+  )
+}
+
+function relativesOf({ redriven }: Effects = {}): Content {
+  return (
+    redriven !== undefined &&
+    redriven.relatives > 0 &&
+    tag('p', `Parents and child jobs that were redriven too: ${formatCount(redriven.relatives)}.`)
   )
 }
 
 /** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
-async function leftovers({ plan }: StartedRedrive, visit: Visit): Promise<readonly string[]> {
+async function leftovers(
+  { result }: StartedRedrive,
+  { operations, query, read }: Visit,
+): Promise<readonly string[]> {
   try {
-    const { groups, cutOff } = await readRemaining(visit)
-    const count = countLetters(groups) - (plan.skippedCount ?? 0)
-    const left = `${cutOff.length > 0 ? 'over ' : ''}${counted(count, 'dead letter')}`
-    return count <= 0 ? [] : [`This selection still has ${left}.`]
+    const { count, isExact } = await read(operations.count(deadLettersOf(query)))
+    const left = count - (result?.omitted.find(({ code }) => code === 'skipped')?.count ?? 0)
+    return left <= 0
+      ? []
+      : [`This selection still has ${isExact ? '' : 'at least '}${counted(left, 'dead letter')}.`]
   } catch (error) {
     return [`The remaining dead letters could not be counted: ${messageOf(error)}`]
   }
 }
 
 async function storedProgress(id: string, visit: Visit): Promise<View> {
-  const [entry, { groups, cutOff }] = await Promise.all([findAudited(visit, id), readRemaining(visit)])
-  const left = countLetters(groups)
+  const { operations, query, read } = visit
+  const [audit, effects, left] = await read(
+    Promise.all([operations.audit(), operations.effectsOf(id), operations.count(deadLettersOf(query))]),
+  )
+  const entry = audit.items.find(({ redriveId }) => redriveId === id)
   return {
     ...frame,
     refreshMs,
@@ -117,24 +171,25 @@ async function storedProgress(id: string, visit: Visit): Promise<View> {
         'info',
         tag(
           'strong',
-          entry === undefined
-            ? 'This redrive is not among the recent actions; it may be about to start.'
+          effects === undefined
+            ? 'This redrive is not in the audit; it may be about to start.'
             : 'Another instance started this redrive.',
         ),
         tag(
           'p',
           'These counts come from the storage. If they do not change for a minute, the redrive has ended.',
         ),
-        left > 0 && planAgain(visit),
+        relativesOf(effects),
+        left.count > 0 && planAgain(visit),
       ),
       card(
         'Progress',
         tag(
           'div.stats',
-          stat('Requeued', entry?.count ?? '–'),
+          stat('Redriven', effects?.redriven?.selected ?? '–'),
           stat(
             'Matching dead letters',
-            cutOff.length > 0 ? `over ${formatCount(left)}` : left,
+            left.isExact ? left.count : `at least ${formatCount(left.count)}`,
             urlOf('dead-letters'),
           ),
         ),
@@ -145,21 +200,23 @@ async function storedProgress(id: string, visit: Visit): Promise<View> {
 }
 
 function planAgain(visit: Visit): Content {
-  return actionLink(visit, urlOf('redrive', selectionOf(visit)), 'Plan the rest…')
+  return actionLink(visit, selectionUrl('redrive', readSelection(visit.query)), 'Plan the rest…')
 }
 
 function approvalCard(
   id: string,
-  { actor, reason }: Pick<StartedRedrive, 'actor' | 'reason'>,
-  visit: Visit,
+  { actor, reason }: Pick<AuditEntry, 'actor' | 'reason'>,
+  { query }: Visit,
 ): Content {
-  const { key, message, list } = selectionOf(visit)
+  const selection = deadLettersOf(query)
   return card(
     'Approval',
     facts({
-      Selection: list && listSummary(list),
-      'Ordering key': searchLink(key),
-      Message: message?.split(' ').map((one) => tag('p', searchLink(one))),
+      Selection: selectionSummary(
+        selectionFacts(selection),
+        selection.ids,
+        link(selectionUrl('messages', selection), 'Show the selection'),
+      ),
       'Approved by': actor,
       Reason: reason,
       'Redrive id': tag('code', id),
@@ -177,13 +234,4 @@ export async function stopRedrive({ runs, query, access }: Visit): Promise<strin
   }
   await run.stop(`Stopped by ${access.actor}.`)
   return run.url
-}
-
-/** A redrive includes cancelled messages only by id or cause. */
-async function readRemaining(visit: Visit): ReturnType<typeof readCauses> {
-  const filter = await readFilter(visit, selectionOf(visit))
-  const causes = await readCauses(visit, filter)
-  return (filter.messageIds ?? filter.groups) && filter.leaveSetAside !== true
-    ? causes
-    : { ...causes, groups: withoutCancelled(causes.groups) }
 }

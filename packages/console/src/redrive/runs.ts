@@ -1,21 +1,34 @@
 import type { Clock, Logger } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/adapter'
-import type { GroupReport, Redrive, RedrivePlan } from '@litebus/redrive'
+import type { GroupReport, PlannedGroup } from '@litebus/redrive'
+import {
+  type Action,
+  type ActionApproval,
+  type ActionProgress,
+  type ActionResult,
+  type Bounds,
+  type Operations,
+} from '@litebus/operations'
 import { HttpError, messageOf } from '../http/errors.ts'
 
 /** An approved redrive. */
 interface RunRequest {
-  readonly plan: RedrivePlan
-  readonly actor: string
-  readonly reason: string
+  /** Those of the user who has approved it. */
+  readonly operations: Operations
+  readonly action: Extract<Action, { action: 'redrive' }>
+  readonly approval: ActionApproval & Bounds
+  /** The causes that it may meet. */
+  readonly causes: readonly PlannedGroup[]
   /** Its progress page. */
   readonly url: string
 }
 
 /** A redrive that this process has started. */
 export interface StartedRedrive extends RunRequest {
-  /** The latest report of each group that has begun. */
-  readonly reports: Map<string, GroupReport>
+  /** The latest report of each cause that has begun. */
+  reports: readonly GroupReport[]
+  /** Present once it has ended by itself. */
+  result?: ActionResult
   isRunning: boolean
   /** Why the whole redrive ended early. */
   interruption?: string
@@ -26,18 +39,16 @@ export interface StartedRedrive extends RunRequest {
 /** The redrives of this process. They run in the background, since they outlast a request. */
 export interface Runs {
   get(redriveId: string): StartedRedrive | undefined
-  /** Does nothing if the redrive has been started before. */
+  /** Does nothing if the redrive is running, or has ended by itself. */
   start(request: RunRequest): void
   readonly close: () => Promise<void>
 }
 
 const maxRunning = 4
 const maxRemembered = 50
-const approvalMs = 3_600_000
 const stopTimeoutMs = 10_000
 
 interface RunOptions {
-  readonly deadLetters: Redrive
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -48,15 +59,17 @@ export function createRuns(options: RunOptions): Runs {
   return {
     get: (redriveId) => runs.get(redriveId),
     start(request) {
-      if (runs.has(request.plan.redriveId)) return
+      const { actionId } = request.approval
+      const earlier = runs.get(actionId)
+      if (earlier !== undefined && earlier.interruption === undefined) return
       if (isClosed)
         throw new HttpError(503, 'This instance is shutting down. Nothing was changed; try again.')
       const ended = [...runs.values()].filter(({ isRunning }) => !isRunning)
       if (runs.size - ended.length >= maxRunning) {
         throw new HttpError(429, `${String(maxRunning)} redrives are running. Try again when one has ended.`)
       }
-      for (const { plan } of ended.slice(0, -maxRemembered)) runs.delete(plan.redriveId)
-      runs.set(request.plan.redriveId, startRun(request, options))
+      for (const { approval } of ended.slice(0, -maxRemembered)) runs.delete(approval.actionId)
+      runs.set(actionId, startRun(request, options))
     },
     async close() {
       isClosed = true
@@ -66,34 +79,32 @@ export function createRuns(options: RunOptions): Runs {
 }
 
 function startRun(request: RunRequest, options: RunOptions): StartedRedrive {
-  const { plan, actor, reason } = request
-  const { deadLetters, clock, logger } = options
+  const { operations, action, approval } = request
+  const { clock, logger } = options
   const stopping = new AbortController()
-  const expiresAt = new Date(clock.now() + approvalMs)
-  const approval = { approver: actor, reason, scope: plan.groups.map(({ place }) => place), expiresAt }
   const run: StartedRedrive = {
     ...request,
-    reports: new Map(),
+    reports: [],
     isRunning: true,
     async stop(why) {
       stopping.abort(why)
       await withTimeoutOr(finished, { clock, limitMs: stopTimeoutMs }, undefined)
     },
   }
-  const onProgress = (report: GroupReport): void => {
-    run.reports.set(report.groupId, report)
+  const onProgress = ({ causes = [] }: ActionProgress): void => {
+    run.reports = causes
   }
   async function execute(): Promise<void> {
     try {
-      const { groups } = await deadLetters.execute(plan, { approval, onProgress, signal: stopping.signal })
-      groups.forEach(onProgress)
+      run.result = await operations.act(action, { ...approval, onProgress, signal: stopping.signal })
+      onProgress(run.result)
     } catch (error) {
       run.interruption = messageOf(error)
     }
     run.isRunning = false
     const because = problemsOf(run).join('; ')
     if (because !== '')
-      logger.warn('a redrive of the console ended early', { redriveId: plan.redriveId, because })
+      logger.warn('a redrive of the console ended early', { redriveId: approval.actionId, because })
   }
   const finished = execute()
   return run
@@ -101,6 +112,6 @@ function startRun(request: RunRequest, options: RunOptions): StartedRedrive {
 
 /** Why a redrive, or some of its groups, ended early. */
 export function problemsOf({ interruption, reports }: StartedRedrive): readonly string[] {
-  const problems = [interruption, ...[...reports.values()].map(({ stoppedBecause }) => stoppedBecause)]
+  const problems = [interruption, ...reports.map(({ stoppedBecause }) => stoppedBecause)]
   return [...new Set(problems)].filter((problem) => problem !== undefined)
 }

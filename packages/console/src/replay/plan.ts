@@ -14,10 +14,11 @@ import {
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
-import { choiceOnRequest, planCard, planLayout } from '../ui/plan.ts'
+import { choiceRows, planCard, planLayout, refusalNotice } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { HttpError } from '../http/errors.ts'
 import { rateField, rateOf } from './list.ts'
+import { withReadableTimes } from '../ui/words.ts'
 
 const labels = {
   to: 'To the service',
@@ -68,19 +69,21 @@ export async function replayPage(visit: Visit): Promise<View> {
   }
 }
 
-function planCards({ retained, omitted = [], warnings, refusal }: ReplayPlan, visit: Visit): Content {
-  const notes = refusal === undefined ? warnings : [`It would be refused: ${refusal}.`, ...warnings]
+function planCards(
+  { retained, omitted = [], warnings, refusal, choices }: ReplayPlan,
+  visit: Visit,
+): Content {
   const count = retained?.count ?? 0
   return planLayout(
     [
       planCard(
-        `${counted(count, 'message')} would be replayed.`,
+        `${counted(count, 'message')} ${refusal ? 'selected. Nothing would be replayed' : 'would be replayed'}.`,
         {
           Stored: retained && `from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}`,
-          Receivers: choiceOnRequest(visit, 'all', notes, 'Only a named one', 'Every subscriber'),
-          'Name of the service': choiceOnRequest(visit, 'as-typed', notes, 'Check it', 'Use it as typed'),
+          ...choiceRows(visit, choices, ['toAll', 'asTyped']),
         },
-        notes,
+        warnings.map(withReadableTimes),
+        refusalNotice(refusal),
         retained === undefined && empty('No retained message matches.'),
       ),
       card(

@@ -210,10 +210,11 @@ export function reasonField({ access }: Visit): Content {
   )
 }
 
-export function countField(count: number): Content {
+export function countField(count: number, hint?: string): Content {
   return tag(
     'label',
     `Type ${String(count)} to confirm`,
     element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
+    hint && detail(hint),
   )
 }

@@ -1,38 +1,38 @@
 import type { Why } from '@litebus/operations'
-import { messageOutcomes, waitReasons } from '@litebus/operations/internal'
-import type { Filters } from '../actions/selection.ts'
+import { entriesOf, messageOutcomes, textFields, timeFields, waitReasons } from '@litebus/operations/internal'
+import { readSelection, type Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
 import { currentUrl } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTime } from './format.ts'
 import { outcomeLabel, stateLabel, stateNames } from './messages.ts'
 
-/** The fields of filters, by their parameters. */
-const labels = {
+const ownLabels = {
   axis: 'Store',
   state: 'State',
   outcome: 'Outcome',
   message: 'Message id',
-  key: 'Ordering key',
-  group: 'Group',
-  contract: 'Contract',
-  tenant: 'Tenant',
   why: 'Why it waits',
-  step: 'Current step',
   activity: 'The step is',
-  error: 'Error code or text',
-  'encryption-key': 'Encryption key',
-  from: 'From (UTC)',
-  before: 'Before (UTC)',
-  'handled-from': 'Succeeded from (UTC)',
-  'handled-before': 'Succeeded before (UTC)',
   payload: 'Payload (field=value)',
   q: 'Key',
   actor: 'Actor',
   action: 'Action',
 } as const
 
-export type Field = keyof typeof labels
+type Parameter = (typeof textFields & typeof timeFields)[
+  keyof typeof textFields | keyof typeof timeFields]['parameter']
+
+/** The fields of filters, by their parameters. */
+const labels: Readonly<Record<Field, string>> = {
+  ...(Object.fromEntries([
+    ...Object.values(textFields).map(({ parameter, label }) => [parameter, label]),
+    ...Object.values(timeFields).map(({ parameter, label }) => [parameter, `${label} (UTC)`]),
+  ]) as Record<Parameter, string>),
+  ...ownLabels,
+}
+
+export type Field = Parameter | keyof typeof ownLabels
 type Choices = readonly (readonly [value: string, label: string])[]
 
 const inWords = (why: Why): string => why.replace(/[A-Z]/u, (letter) => ` ${letter.toLowerCase()}`)
@@ -42,7 +42,7 @@ const choices: Partial<Record<Field, Choices>> = {
     ['inbox', 'inbox'],
     ['outbox', 'outbox'],
   ],
-  state: [undefined, ...stateNames].map((state) => [state ?? '', stateLabel(state)]),
+  state: [undefined, ...stateNames, 'cancelled' as const].map((state) => [state ?? '', stateLabel(state)]),
   outcome: [['', 'any outcome'], ...messageOutcomes.map((one) => [one, outcomeLabel(one)] as const)],
   activity: [
     ['', 'in any state'],
@@ -57,7 +57,7 @@ export function isFiltered({ query }: Visit, fields: readonly Field[]): boolean 
 }
 
 /** The parameters that belong to one result, and so end with a change of the filters. */
-const ofResult = ['after', 'held-after', 'by', 'done', 'changed', 'missed']
+const ofResult = ['after', 'held-after', 'by', 'done', 'action-id', 'limit']
 
 /** The other parameter that a field stands for. */
 const aliases: Partial<Record<Field, string>> = { message: 'id', tenant: 'no-tenant' }
@@ -114,7 +114,9 @@ function activeFilter(visit: Visit, name: Field, options: Choices | undefined): 
   const removed = [name, aliases[name] ?? name, ...ofResult].map((one) => [one, undefined] as const)
   const shown = isTime(name)
     ? value?.replace('T', ' ')
-    : (options?.find(([one]) => one === value)?.[1] ?? value)
+    : name === 'state'
+      ? stateLabel(readSelection(visit.query).state)
+      : (options?.find(([one]) => one === value)?.[1] ?? value)
   return element(
     'a.chip',
     { href: currentUrl(visit, Object.fromEntries(removed)), title: 'Remove this filter' },
@@ -155,29 +157,26 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 
 /** The fields of a selection by their labels, except its ids. */
 export function selectionFacts(selection: Filters): Record<string, string | undefined> {
-  const { axis, ids, state, group, contract, tenant, orderingKey, why, error, encryptionKey, from, before } =
+  const { axis, ids, state, tenant, why, handledFrom, handledBefore, payload, activity, outcome, cause } =
     selection
-  const { handledFrom, handledBefore, payload, activity, outcome } = selection
+  const impliesState =
+    (ids ?? why ?? activity ?? outcome ?? cause ?? handledFrom ?? handledBefore) !== undefined
   return {
     [labels.axis]: axis,
-    [labels.state]:
-      state === undefined && (ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) !== undefined
-        ? undefined
-        : stateLabel(state),
+    [labels.state]: state === undefined && impliesState ? undefined : stateLabel(state),
     [labels.outcome]: outcome && outcomeLabel(outcome),
-    [labels.group]: group,
-    [labels.contract]: contract,
-    ...(tenant === '' ? { 'Without a tenant': 'yes' } : { [labels.tenant]: tenant }),
-    [labels.key]: orderingKey,
+    ...Object.fromEntries(
+      entriesOf(textFields).map(([name, { label }]) => [label, selection[name] || undefined]),
+    ),
+    'Without a tenant': tenant === '' ? 'yes' : undefined,
     [labels.why]: why && inWords(why),
-    [labels.step]: selection.step,
     [labels.activity]: activity && 'retrying',
-    [labels.error]: error,
-    [labels['encryption-key']]: encryptionKey,
-    From: from && formatTime(from),
-    Before: before && formatTime(before),
-    'Succeeded from': handledFrom && formatTime(handledFrom),
-    'Succeeded before': handledBefore && formatTime(handledBefore),
+    ...Object.fromEntries(
+      entriesOf(timeFields).map(([name, { label }]) => [
+        label,
+        selection[name] && formatTime(selection[name]),
+      ]),
+    ),
     Payload: payload && `${payload.field}=${payload.equals}`,
   }
 }

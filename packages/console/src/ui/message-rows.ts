@@ -5,7 +5,7 @@ import type { Visit } from '../visit.ts'
 import { link, relativeTime, table } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
 import { messageLink, searchLink, shortId, stateBadge, unknownHandlerName } from './messages.ts'
-import { reworded } from './wording.ts'
+import { withReadableTimes } from './words.ts'
 
 interface RowOptions {
   /** The URL of the list with more filters. */
@@ -85,7 +85,7 @@ function explanation(
       step.until && [`, ${wait[1]} `, relativeTime(step.until, visit)],
     ]
   const failure = stepFailure ?? failures.at(-1)
-  const sentences = [failure?.text, reason && reworded(reason.text), reason?.remedy].filter(Boolean)
+  const sentences = [failure?.text, reason && withReadableTimes(reason.text), reason?.remedy].filter(Boolean)
   if (failure === undefined && sentences.length === 0) return undefined
   const text = sentences.join(' · ')
   return element(

@@ -1,20 +1,11 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import type { MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
-import { whyOf } from '@litebus/operations/internal'
+import { stateNames as wordsOfStates, unfinishedStates, whyOf } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
-import {
-  actionLink,
-  badge,
-  detail,
-  link,
-  notice,
-  relativeTime,
-  table,
-  urlOf,
-  type Tone,
-} from './components.ts'
+import { badge, detail, link, notice, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
-import { reworded } from './wording.ts'
+import { withReadableTimes } from './words.ts'
+import { type Filters } from '../actions/selection.ts'
 
 const states: Record<MessageSummary['state'], [Tone, string]> = {
   awaiting: ['info', 'Waiting'],
@@ -40,8 +31,12 @@ export function outcomeLabel(outcome: MessageOutcome): string {
 export const stateNames = Object.keys(states) as readonly MessageSummary['state'][]
 
 /** The name of a state, or of what a selection without one matches. */
-export function stateLabel(state: MessageSummary['state'] | undefined): string {
-  return state === undefined ? 'Waiting, retrying or running' : states[state][1]
+export function stateLabel(state: Filters['state']): string {
+  const names = [state ?? unfinishedStates]
+    .flat()
+    .map((one) => (Object.hasOwn(wordsOfStates, one) ? wordsOfStates[one] : one))
+  const text = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)
+  return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 /** Why a message is unfinished and, if it is stalled, what to do. */
@@ -50,7 +45,7 @@ export function reasonText(reason: WaitReason | undefined): Content {
   const { text, remedy, waitsFor } = reason
   return [
     detail(
-      reworded(text),
+      withReadableTimes(text),
       waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
     ),
     remedy && tag('small.bad', remedy),
@@ -68,9 +63,10 @@ export function stateBadge(message: MessageSummary, reason?: WaitReason): Conten
   if (whyOf(message) === 'cancelled') return badge(...outcomes.cancelled)
   if (outcome === 'cancelled' || outcome === 'succeededAfterCancel' || outcome === 'failedAfterCancel')
     return badge(...outcomes[outcome])
+  if (reason?.isSkipped === true) return badge('warning', 'Skipped')
   if (isRetryingStep(message)) return badge(...states.retryScheduled)
   if (state === 'leased' && reason?.runsOn?.since === undefined)
-    return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
+    return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Running')
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
 }
 
@@ -115,19 +111,6 @@ export function failureText(code: string, text: string | undefined): Content {
 export function lastFailure({ failures }: Pick<MessageSummary, 'failures'>): Content {
   const last = failures.at(-1)
   return last && failureText(last.code, last.text)
-}
-
-/** Plans the redrive of a dead letter. All dead letters of its ordering key are included, to keep their order. One that is set aside has left that order. */
-export function redriveLink(
-  visit: Visit,
-  { axis, id, orderingKey, group, tenantId = '' }: MessageSummary,
-  reason?: WaitReason,
-): Content {
-  const selection =
-    orderingKey === undefined || reason?.detail === 'setAside'
-      ? { message: id }
-      : { key: orderingKey, group, tenant: tenantId }
-  return actionLink(visit, urlOf('redrive', { place: axis, ...selection }), 'Redrive…')
 }
 
 export function messageTable(visit: Visit, messages: readonly MessageSummary[], whenEmpty: string): Content {

@@ -1,9 +1,11 @@
 /* A plan is one sentence and a table, beside the form that confirms it. */
+import { describeNote, type Choice, type ChoiceName, type Note } from '@litebus/operations'
+import { partsOfNote } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
-import { buttons, card, choices, urlOf, link } from './components.ts'
+import { buttons, card, choices, urlOf, link, button, currentUrl, notice } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { counted } from './format.ts'
-import { reworded } from './wording.ts'
+import { consoleWords, controls } from './words.ts'
 
 /** The rows of a plan by their subjects; undefined ones are left out. */
 export type PlanRows = Readonly<Record<string, Content>>
@@ -16,45 +18,78 @@ export function planLayout(cards: Content, form: Content): Content {
   return form ? tag('div.plan-page', tag('div', cards), card('Confirm', form)) : cards
 }
 
-/** A note of the form `Subject: details` has a row of its own. The others share one. */
+/** A note with a subject has a row of its own, and the others share one. A sentence stands for a note without a subject. */
 export function planCard(
-  sentence: string,
+  heading: string,
   rows: PlanRows,
-  notes: readonly string[],
+  notes: readonly (Note | string)[],
   ...more: Content[]
 ): Content {
-  const ofNotes = Map.groupBy(
-    notes.map((note) => {
-      const text = reworded(note)
-      const [, subject = 'Effect', details = text] = /^([^.:"]{1,100}): (.+)$/su.exec(text) ?? []
-      // At the start of a cell, a count would read as the number of a list item.
-      const [, count, advice = details] = /^(\d+)\. (.+)$/su.exec(details) ?? []
-      return { subject: count === undefined ? subject : `${subject}: ${count}`, details: advice }
-    }),
-    ({ subject }) => subject,
+  const parts = notes.map((note) =>
+    typeof note === 'string'
+      ? { subject: undefined, details: note, isWarning: false }
+      : partsOfNote(note, consoleWords),
   )
-  const row = (subject: string, content: Content): Content =>
-    tag(
-      subject === 'Warning' || subject === 'It would be refused' ? 'tr.warning' : 'tr',
-      element('th', { scope: 'row' }, subject),
-      tag('td', content),
-    )
+  const row = (subject: string, content: Content, isWarning = false): Content =>
+    tag(isWarning ? 'tr.warning' : 'tr', element('th', { scope: 'row' }, subject), tag('td', content))
   return card(
-    sentence,
+    heading,
+    more,
     tag(
       'table.plan',
       tag(
         'tbody',
         Object.entries(rows).map(([subject, content]) => content !== undefined && row(subject, content)),
-        [...ofNotes].map(([subject, all]) =>
+        [
+          ...Map.groupBy(parts, ({ subject, isWarning }) => subject ?? (isWarning ? 'Warning' : 'Effect')),
+        ].map(([subject, all]) =>
           row(
             subject,
             all.map(({ details }) => tag('p', details)),
+            all[0]?.isWarning,
           ),
         ),
       ),
     ),
-    more,
+  )
+}
+
+/** Says why a plan cannot be confirmed. */
+export function refusalNotice(refusal: Note | undefined): Content {
+  return refusal && notice('warning', tag('strong', describeNote(refusal, consoleWords)))
+}
+
+/** Whether the URL has made a choice. */
+export function isChosen(query: URLSearchParams, name: ChoiceName): boolean {
+  const [parameter, value] = controls[name].parameter
+  return query.get(parameter) === value
+}
+
+/** The controls of the choices that a plan names, and of those among `switches` that have been made. */
+export function choiceRows(
+  visit: Visit,
+  offered: readonly Choice[],
+  switches: readonly ChoiceName[],
+): PlanRows {
+  const names = [
+    ...offered.map(({ name }) => name),
+    ...switches.filter((name) => isChosen(visit.query, name)),
+  ]
+  return Object.fromEntries(
+    names.map((name) => {
+      const {
+        parameter: [parameter, value],
+        subject,
+        label,
+        undo,
+      } = controls[name]
+      return [
+        subject,
+        undo === undefined
+          ? buttons(button(currentUrl(visit, { [parameter]: value }), label))
+          : onOrOff(visit, parameter, undo, label),
+      ]
+    }),
   )
 }
 
@@ -62,18 +97,6 @@ export function planCard(
 export function onOrOff(visit: Visit, name: string, off: string, on: string): Content {
   const chosen = visit.query.get(name) === 'on' ? 'on' : 'off'
   return buttons(choices(visit, name, chosen, ['off', 'on'], (one) => (one === 'on' ? on : off)))
-}
-
-/** A switch that is offered only if a note of the plan names its option, or if it is on. */
-export function choiceOnRequest(
-  visit: Visit,
-  name: string,
-  notes: readonly string[],
-  off: string,
-  on: string,
-): Content {
-  const matters = visit.query.get(name) === 'on' || notes.some((note) => note.includes(`(--${name})`))
-  return matters ? onOrOff(visit, name, off, on) : undefined
 }
 
 /** A field that changes one parameter of the plan. */

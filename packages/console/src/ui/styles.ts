@@ -36,7 +36,7 @@ header {
   overflow-y: auto; border-right: 1px solid var(--line); background: var(--card);
 }
 main, #stale { padding-inline: max(24px, 50% - 720px) }
-main { display: grid; grid-template-columns: minmax(0, 1fr); gap: 14px; padding-block: 16px 40px }
+main { container-type: inline-size; display: grid; grid-template-columns: minmax(0, 1fr); gap: 14px; padding-block: 16px 40px }
 #stale { position: sticky; top: 0; z-index: 3; border-radius: 0; border-inline: 0 }
 .skip { position: fixed; top: -100px; left: 8px; z-index: 4 }
 .skip:focus { top: 8px }
@@ -166,7 +166,7 @@ td .buttons { gap: 4px 6px }
 
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }
-.rows { container-type: inline-size; overflow-x: auto; font-size: 13px }
+.rows { overflow-x: auto; font-size: 13px }
 .rows th, .rows td { min-width: 0; max-width: none; height: 28px; padding: 0 7px; vertical-align: middle }
 .rows td > div { max-width: 190px; margin: -3px; padding: 3px }
 .rows td > div:has(.id) { max-width: 250px }

@@ -4,7 +4,7 @@ import { element, tag, type Content } from './elements.ts'
 import { formatElapsed, formatTime } from './format.ts'
 
 /** A period, in milliseconds since the epoch. */
-export interface Period {
+interface Period {
   readonly from: number
   readonly to: number
 }
@@ -19,18 +19,48 @@ export interface Bar extends Period {
 /** Keeps the shortest bar visible. */
 const minPercent = 0.8
 
-/** The labels of an axis. */
-export function scaleOf({ from, to }: Period): Content {
+/** No interval between two events is drawn longer than this many typical ones. Otherwise a wait of a day would hide all work. */
+const longestInterval = 8
+
+export interface TimeAxis extends Period {
+  /** Whether an interval is drawn shorter than it was. */
+  readonly isShortened: boolean
+  /** Where the start or end of a bar is drawn, from 0 to 1. */
+  readonly shareOf: (time: number) => number
+}
+
+/** The axis on which some bars are drawn. */
+export function timeAxisOf(bars: readonly Period[]): TimeAxis {
+  const times = [...new Set(bars.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+  const intervals = times.slice(1).map((time, index) => time - Number(times[index]))
+  const longest =
+    longestInterval *
+    Math.max(50, intervals.toSorted((a, b) => a - b)[Math.floor((intervals.length - 1) / 2)] ?? 0)
+  let length = 0
+  const offsets = new Map(
+    times.map((time, index) => [time, (length += Math.min(intervals[index - 1] ?? 0, longest))]),
+  )
+  return {
+    from: times[0] ?? 0,
+    to: times.at(-1) ?? 0,
+    isShortened: intervals.some((ms) => ms > longest),
+    shareOf: (time) => (offsets.get(time) ?? 0) / Math.max(1, length),
+  }
+}
+
+/** The labels of an axis. The middle of a shortened one is not half of its time. */
+export function scaleOf({ from, to, isShortened }: TimeAxis): Content {
   return tag(
     'div.scale',
-    [0, 0.5, 1].map((share) => detail(share === 0 ? '0' : formatElapsed(share * (to - from)))),
+    (isShortened ? [0, 1] : [0, 0.5, 1]).map((share) =>
+      detail(share === 0 ? '0' : formatElapsed(share * (to - from))),
+    ),
   )
 }
 
 /** One line of bars. */
-export function trackOf(axis: Period, bars: readonly Bar[]): Content {
-  const percentOf = (ms: number): number =>
-    ((100 - minPercent) * Math.max(0, ms)) / Math.max(1, axis.to - axis.from)
+export function trackOf({ shareOf }: TimeAxis, bars: readonly Bar[]): Content {
+  const percentOf = (share: number): number => (100 - minPercent) * Math.max(0, share)
   return element(
     'svg.track',
     { height: 16, 'aria-hidden': 'true' },
@@ -38,8 +68,8 @@ export function trackOf(axis: Period, bars: readonly Bar[]): Content {
       element(
         `rect.${tone}`,
         {
-          x: `${percentOf(from - axis.from).toFixed(2)}%`,
-          width: `${(percentOf(to - from) + minPercent).toFixed(2)}%`,
+          x: `${percentOf(shareOf(from)).toFixed(2)}%`,
+          width: `${(percentOf(shareOf(to) - shareOf(from)) + minPercent).toFixed(2)}%`,
           y: isWait ? 6 : 1,
           height: isWait ? 4 : 14,
         },

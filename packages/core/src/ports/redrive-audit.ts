@@ -28,6 +28,8 @@ export interface RedriveRecord {
   readonly messageId: string
   /** Group that it belonged to. */
   readonly groupId: string
+  /** Set if it was not selected, and has moved with a parent or child that was. */
+  readonly isRelative?: true
   /** Where it was sent; absent if it was purged. */
   readonly target?: string
   /** The step that it reached. */

@@ -10,8 +10,12 @@ import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
 /** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
-  /** Their state. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
-  readonly state?: MessageState | undefined
+  /** Their state, or several. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
+  readonly state?: MessageState | readonly MessageState[] | undefined
+  /** Of the rows in the state `parked`, only those that have failed, or only those that an operator has cancelled. @defaultValue both */
+  readonly parked?: 'failed' | 'cancelled' | undefined
+  /** The code of the last failure of a dead letter. */
+  readonly failureCode?: string | undefined
   /** How they have ended. */
   readonly outcome?: MessageOutcome | undefined
   /** Their ids, at most 1000. */
@@ -24,6 +28,14 @@ export interface WorkFilter {
   readonly tenant?: string | undefined
   /** Their ordering key. */
   readonly orderingKey?: string | undefined
+  /** Their correlation id. */
+  readonly correlationId?: string | undefined
+  /** The id of the message that has caused them. */
+  readonly causationId?: string | undefined
+  /** The id that their sender gave them. It selects the copies of all handler groups. */
+  readonly sourceId?: string | undefined
+  /** Any of these idempotency keys, as they are stored. */
+  readonly idempotencyKeys?: readonly string[] | undefined
   /** Stored at or after this time. A dead letter goes by the time when it became one. */
   readonly from?: Date | undefined
   /** Stored before this time. A dead letter goes by the time when it became one. */
@@ -167,11 +179,35 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to the messages of a filter, except those that were stored after `storedBy`. `runNow` also ends the backoff of their steps. `retry` requeues dead letters. */
+/** What an action does to a message, timer, saga instance or schedule. `cleaningUp`: a workflow is cancelled, and runs again to clean up. */
+export type Effect =
+  | 'madeDue'
+  | 'cancelled'
+  | 'cleaningUp'
+  | 'skipped'
+  | 'deleted'
+  | 'corrected'
+  | 'redriven'
+  | 'rerun'
+  | 'signalled'
+  | 'sent'
+  | 'moved'
+  | 'ended'
+  | 'requested'
+
+/** How many of the selected messages an action gives each effect, and how many of their parents and child jobs. */
+export type Effects = {
+  readonly [Name in Effect]?: { readonly selected: number; readonly relatives: number }
+}
+
+/** A change to the messages of a filter. `runNow` also ends the backoff of their steps. `retry` requeues dead letters. */
 export type MessageChange = {
   readonly axis: Axis
   readonly filter: WorkFilter
+  /** Leaves out the messages that were stored, or have ended, after this millisecond. */
   readonly storedBy?: Date
+  /** Leaves out the messages in other states. */
+  readonly states?: readonly MessageState[] | undefined
   /** The descendants that end with each message. They are audited with it. */
   readonly descendants?: ReadonlyMap<string, readonly string[]>
   /** Makes `cancel` set aside also the jobs and descendants that would clean up, instead of storing their cancellation. */
@@ -217,6 +253,8 @@ export interface ActionRecord extends ActionNote {
   readonly partition?: string
   /** The messages that it changed. */
   readonly messageIds: readonly string[]
+  /** What it has done to those messages. If it is absent, `action` has had its usual effect on all of them. */
+  readonly effects?: Effects
   /** For a whole action, the number of its messages, of which `messageIds` has at most 1000. */
   readonly count?: number
 }
@@ -306,11 +344,13 @@ export interface WorkStore {
   /**
    * Atomically changes and audits a range of the messages to which a change applies. Without `next`, none are left.
    * `cancel` and `purge` take the newest first, and the others the oldest.
+   *
+   * With `total`, the batches of one `actionId` take turns, and together change no more than that many selected messages.
    */
   changeMessages(
     change: MessageChange,
     note: ActionNote,
-    range: ListRange,
+    range: ListRange & { readonly total?: number | undefined },
   ): Promise<{
     readonly ids: readonly string[]
     readonly next?: ListPosition | undefined
@@ -344,6 +384,10 @@ export interface WorkStore {
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Like `actions`, with one record for all batches of an `actionId`. */
   wholeActions(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** What the audited batches of an action have done together; undefined if it has none. */
+  effectsOf(actionId: string): Promise<Effects | undefined>
+  /** The messages that the audited batches of an action have changed. */
+  changedBy(actionId: string): Promise<readonly string[]>
   /** Reads all stored content. A key and place can occur several times. */
   keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The stored contract versions, as partial counts. With `maxRows`, a store may stop after that many rows of each place. */

@@ -1,14 +1,19 @@
-import type { Axis, WorkCount } from '@litebus/core/adapter'
+import type { Axis, Effects, MessageState, WorkCount } from '@litebus/core/adapter'
+import { type GroupReport, type PlannedGroup, type RedrivePace, type RedriveRequest } from '@litebus/redrive'
 import type { RerunRequest } from '../reruns.ts'
 import type { SagaSelection } from '../sagas.ts'
 import type { SendPlan, SendRequest, SendResult } from '../sends/types.ts'
-import type { MessageSelection } from '../service-types.ts'
+import type { MessageSelection, WithContract } from '../service-types.ts'
 import type { PlannedStep, StepRerunRequest } from '../step-reruns/types.ts'
 import type { SignalRequest, SignalSelection } from '../workflows/signals.ts'
+import { type Note } from '../notes/note.ts'
+import { type Choice } from '../notes/words.ts'
+import { type Loose } from '../selection/criteria.ts'
 
 /** What an operator can do. */
 export type Action =
   | Change
+  | ({ readonly action: 'redrive' } & RedriveSelection)
   | ({ readonly action: 'rerun' } & (RerunRequest | StepRerunRequest))
   | ({ readonly action: 'signal' } & (SignalRequest | SignalSelection))
   | ({ readonly action: 'send' } & SendRequest)
@@ -17,7 +22,7 @@ export type Action =
 export type Change =
   | ({
       readonly action: 'runNow' | 'cancel' | 'skip' | 'purge'
-      /** Only for `cancel`. With false, workflows are set aside like other messages. A begun one without `onCancel` needs that. @defaultValue true */
+      /** Only for `cancel`. With false, workflows are cancelled without any cleanup. A begun one without `onCancel` needs that. @defaultValue true */
       readonly cleanup?: boolean | undefined
     } & MessageSelection)
   | {
@@ -42,38 +47,70 @@ export type Change =
     }
   | { readonly action: 'unsubscribe'; readonly contract: string; readonly group: string }
 
-/** Who acts, and how far. */
-export interface ActionApproval {
+/** Selects the dead letters of a redrive, and sets its pace. It takes a skipped one only by id, and a cancelled message also by its state, reason or cause. */
+export interface RedriveSelection
+  extends MessageSelection, RedrivePace, Pick<RedriveRequest, 'alone' | 'maxRedrives'> {}
+
+/** Confines an action to what its plan has counted. It is plain JSON, so it can pass through a form. */
+export interface Bounds {
+  /** A UUID. Calls with the same id perform one action, so a repeated call only finishes it. */
+  readonly actionId: string
+  /** The most selected messages that all those calls change together. */
+  readonly limit: number
+  /** Leaves out the messages that were stored, or have ended, after this time. In ISO 8601. */
+  readonly storedBy: string
+  /** Leaves out the messages that are in another state by then. Absent for an action that checks its messages in another way. */
+  readonly states?: readonly MessageState[] | undefined
+}
+
+/** Who acts, and how far. Pass the `bounds` of the confirmed plan: without them, the action plans for itself. */
+export interface ActionApproval extends Loose<Partial<Omit<Bounds, 'storedBy'>>> {
   /** Who acts, for the audit. */
   readonly actor: string
   /** Why, for the audit. */
   readonly reason: string
-  /** The most messages to change, such as a confirmed `count`. @defaultValue those that match at the start */
-  readonly limit?: number | undefined
-  /** Leaves the messages that were stored after this time, such as `countedAt` of a preview. @defaultValue the start */
-  readonly storedBy?: Date | undefined
+  /** As in `Bounds`, or the `countedAt` of a plan. @defaultValue the start */
+  readonly storedBy?: Date | string | undefined
+  /** Ends the action after its current batch. `act` then rejects with the signal's reason. @defaultValue none */
+  readonly signal?: AbortSignal | undefined
+  /** Called after each batch. @defaultValue none */
+  readonly onProgress?: ((progress: ActionProgress) => void) | undefined
+}
+
+/** How far one call of `act` has come. */
+export interface ActionProgress {
+  /** The selected messages that it has changed. */
+  readonly count: number
+  /** For a redrive: the report of each cause that has begun. */
+  readonly causes?: readonly GroupReport[]
 }
 
 /** What an action would do, or has done. */
-export interface ActionResult {
-  /** The number of messages. A timer, a saga or a run of a schedule counts as one. */
+export interface ActionSummary {
+  /** The number of selected messages that change. A timer, a saga instance or a run of a schedule counts as one. */
   readonly count: number
-  /** The child jobs that change with them; absent if there are none. */
-  readonly relatives?: number
-  /** Those of `count` whose cancellation is stored, and that run again to clean up; absent if there are none. */
-  readonly cleaningUp?: number
+  /** What happens to those, and to their parents and child jobs. */
+  readonly effects: Effects
+  /** The selected messages that stay as they are, by reason. */
+  readonly omitted: readonly Note[]
   /** Consequences that the operator should know. */
-  readonly notes: readonly string[]
+  readonly notes: readonly Note[]
 }
 
 /** What an action would do. */
-export interface ActionPlan extends ActionResult {
+export interface ActionPlan extends ActionSummary {
   /** When it was made. */
   readonly countedAt: Date
+  /** To be passed to `act`. */
+  readonly bounds: Bounds
+  /** The alternatives that its notes and its refusal name. To make one, preview the action again with its `fields`. */
+  readonly choices: readonly Choice[]
   /** Why `act` would refuse it. */
-  readonly refusal?: string
+  readonly refusal?: Note
   /** Those of the given `ids` that it would leave unchanged; absent if there are none. */
   readonly unmatchedIds?: readonly string[]
+  /** For a redrive: its dead letters by cause. */
+  readonly causes?: readonly PlannedGroup[]
   /** For a rerun: what its messages have sent before, by contract, as far as it is retained. */
   readonly sent?: readonly WorkCount[]
   /** For a rerun from a step: that step and the later ones. */
@@ -82,24 +119,34 @@ export interface ActionPlan extends ActionResult {
   readonly step?: string
 }
 
+/** What an action has done in all calls with its id, as its audit records it. */
+export interface ActionResult extends ActionSummary {
+  /** Its id. */
+  readonly actionId: string
+  /** How far `count` falls short of the limit, as when messages have moved on since the plan. */
+  readonly missed: number
+  /** For a redrive: what this call has seen of each cause, and why it has stopped early. */
+  readonly causes?: readonly GroupReport[]
+}
+
 /** Plans and performs actions. */
 export interface Actions {
   /** Validates a new job, and describes its rows. */
-  preview(action: { readonly action: 'send' } & SendRequest): Promise<SendPlan>
-  /** Validates an action and counts its messages, without changing anything. */
-  preview(action: Action): Promise<ActionPlan>
+  preview(action: WithContract<{ readonly action: 'send' } & SendRequest>): Promise<SendPlan>
+  /** Validates an action and plans it, without changing anything. */
+  preview(action: WithContract<Action>): Promise<ActionPlan>
   /** Audits a new job without its payload, and stores it. */
-  act(action: { readonly action: 'send' } & SendRequest, approval: ActionApproval): Promise<SendResult>
+  act(
+    action: WithContract<{ readonly action: 'send' } & SendRequest>,
+    approval: ActionApproval,
+  ): Promise<SendResult>
   /**
-   * Performs an action. Messages are changed in batches, each of which is audited in its own transaction.
+   * Performs an action in audited batches. After an error, call it again with the same bounds to finish it.
    *
-   * @throws InvalidOperationError if its object does not exist or does not allow it, or its plan has a `refusal`.
+   * @throws RefusedActionError if its plan has a `refusal`.
+   * @throws InvalidOperationError if its object does not exist.
    */
-  act(action: Action, approval: ActionApproval): Promise<ActionResult>
-}
-
-/** The two halves of one kind of action. */
-export interface Planner<TRequest, TPlan = ActionPlan, TResult = ActionResult> {
-  preview(request: TRequest): Promise<TPlan>
-  act(request: TRequest, approval: ActionApproval): Promise<TResult>
+  act(action: WithContract<Action>, approval: ActionApproval): Promise<ActionResult>
+  /** What the audit records of an action other than a new job; undefined if it has changed nothing. */
+  effectsOf(actionId: string): Promise<Effects | undefined>
 }

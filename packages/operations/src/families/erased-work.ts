@@ -8,7 +8,7 @@ import { isDead, isQueued, isWorkflow, portionsOf, type Family } from '@litebus/
 import type { Context } from '../options.ts'
 import { select } from '../selection/select-messages.ts'
 import { noteOnLostSteps } from './fallout.ts'
-import { noteOn } from './notes.ts'
+import { noteOn, type Note } from '../notes/note.ts'
 
 /** The jobs that an erasure selects, and that may have begun work without completing it. */
 export interface OpenWork {
@@ -73,21 +73,11 @@ export async function openWorkOf(family: Family, selected: readonly FamilyMember
 }
 
 /** The warnings of an erasure about that work. */
-export function warnOfOpenWork(members: readonly FamilyMember[], cancelsUnfinished: boolean): string[] {
+export function warnOfOpenWork(members: readonly FamilyMember[], cancelsUnfinished: boolean): Note[] {
   const [unfinished, dead] = [members.filter(isQueued), members.filter(isDead)]
   return [
-    ...(cancelsUnfinished
-      ? noteOn('Unfinished workflows that end without their cleanup', unfinished, 'No catch or finally runs.')
-      : noteOn(
-          'Unfinished workflows that are not erased',
-          unfinished,
-          'Cancel them first, and erase again after their cleanup.',
-        )),
-    ...noteOn(
-      'Workflows that are dead letters, and cannot be repaired after their erasure',
-      dead,
-      'First complete or undo their work, for example by a refund.',
-    ),
+    ...noteOn(cancelsUnfinished ? 'erasedWithoutCleanup' : 'notErased', unfinished),
+    ...noteOn('erasedDeadLetters', dead),
     ...noteOnLostSteps(cancelsUnfinished ? members : dead),
   ]
 }

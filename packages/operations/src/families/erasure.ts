@@ -15,7 +15,8 @@ import type { Context } from '../options.ts'
 import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'
 import { askFamilies } from './family.ts'
-import { noteOn } from './notes.ts'
+import { noteOn } from '../notes/note.ts'
+import { describeNote } from '../notes/describe.ts'
 
 /** The results of erased children in one step. */
 interface Copies {
@@ -94,17 +95,14 @@ export async function erasedFamilies(
         found.flatMap(({ open }) => open.members),
         cancelUnfinished,
       ),
-      ...(found.some(({ more }) => more.length > 0) ? [partialWarning] : []),
       ...endNotes(
         found.flatMap(({ ended }) => ended),
         found.flatMap(({ parents }) => parents),
       ),
-      ...noteOn(
-        'Unfinished parents that keep the result of an erased child',
-        copies.map(({ parent }) => parent).filter(canRun),
-        'Erase again when they have finished. To end them earlier, cancel them, so that they can clean up.',
-      ),
-    ],
+      ...noteOn('parentsKeepErasedResult', copies.map(({ parent }) => parent).filter(canRun)),
+    ]
+      .map((one) => describeNote(one, context.words))
+      .concat(found.some(({ more }) => more.length > 0) ? [partialWarning] : []),
   }
 }
 

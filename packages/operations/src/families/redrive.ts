@@ -10,22 +10,24 @@ import {
 } from '@litebus/processing/internal'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
-import { falloutOf, relativesOf } from './fallout.ts'
+import { falloutOf } from './fallout.ts'
 import { askFamilies } from './family.ts'
-import { noteOn, noteOnDenial } from './notes.ts'
-import { describeRefusal, revivalNotes } from './revival.ts'
+import { noteOnDenial } from './denial.ts'
+import { noteOn, noteOnCount, type Note } from '../notes/note.ts'
+import { noteOnRefusal, revivalNotes } from './revival.ts'
 import { inEachStore } from '../partitions/each-store.ts'
+import { describeNote } from '../notes/describe.ts'
 
-/** Adds parents, children and steps to the place of the inbox. */
-export function withFamilies(context: Context, place: DeadLetterPlace): DeadLetterPlace {
-  return {
-    ...place,
-    open: async (...given) => ({ ...(await place.open(...given)), relatives: relativesIn(context, place) }),
-  }
+/** What the places of one plan have to say. `@litebus/redrive` passes on only sentences. */
+export interface Findings {
+  readonly notes: Note[]
+  /** Why a dead letter may run only alone, by its id. */
+  readonly refusals: Map<string, Note>
 }
 
-function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
-  let denial: readonly string[] = []
+/** The parents, children and steps of the dead letters in the place of the inbox. */
+export function relativesIn(context: Context, place: DeadLetterPlace, findings: Findings): Relatives {
+  let denial: readonly Note[] = []
   const ask = <T>(question: (family: Family) => Promise<T>): Promise<T[]> =>
     askFamilies(context, question).catch((error: unknown) => {
       denial = noteOnDenial(context, error)
@@ -51,28 +53,29 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   }
   return {
     finalFailures,
-    refusals: async (letters) =>
-      new Map(
-        (await ask((family) => refusalsOf(family, idsOf(letters))))
-          .flat()
-          .map(([id, refusal]) => [id, describeRefusal(refusal)]),
-      ),
+    async refusals(letters) {
+      for (const [id, refusal] of (await ask((family) => refusalsOf(family, idsOf(letters)))).flat())
+        findings.refusals.set(id, noteOnRefusal(refusal))
+      return new Map(
+        [...findings.refusals].map(([id, refusal]) => [id, describeNote(refusal, context.words)]),
+      )
+    },
     async describe(letters, { forPurge = false, alone = false }) {
-      if (forPurge) return purgeOf(context, letters)
+      if (forPurge) return purgeOf(context, letters, findings)
       const { found, members, relatives } = await revive(letters, alone)
-      const notes = revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives)
       const final = await finalFailures(letters)
-      notes.push(
+      findings.notes.push(
+        ...revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives),
         ...noteOn(
-          'Workflows that will fail again, unless a new release catches their failure',
+          'workflowsFailAgain',
           members.filter(({ id }) => final.has(id)),
-          'Their failures can stop the redrive, so first rerun these workflows from a step.',
         ),
+        ...denial,
+        ...(await overtakenCopyNotes(context, letters)),
       )
       return {
         count: relatives.length + found.flatMap(({ links }) => reopenedParents(links)).length,
         revived: relatives.length,
-        notes: [...notes, ...denial, ...(await overtakenCopyNotes(context, letters))],
       }
     },
     async along(letters, { alone = false }, move) {
@@ -108,12 +111,17 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   }
 }
 
-async function purgeOf(context: Context, letters: readonly DeadLetter[]): ReturnType<Relatives['describe']> {
+async function purgeOf(
+  context: Context,
+  letters: readonly DeadLetter[],
+  findings: Findings,
+): ReturnType<Relatives['describe']> {
   const changes = portionsOf(idsOf(letters)).map(
     (ids) => ({ action: 'purge', axis: 'inbox', filter: { ids } }) as const,
   )
   const { descendants, notes } = await falloutOf(context, changes)
-  return { count: relativesOf([...descendants.values()]).relatives ?? 0, notes }
+  findings.notes.push(...notes)
+  return { count: new Set([...descendants.values()].flat()).size }
 }
 
 function idsOf(letters: readonly DeadLetter[]): string[] {
@@ -140,14 +148,12 @@ function isSuspended({ state, steps }: FamilyMember): boolean {
 }
 
 /** The warning of a redrive plan that has copies of a rerun whose ordering keys have moved on. */
-async function overtakenCopyNotes(context: Context, letters: readonly DeadLetter[]): Promise<string[]> {
+async function overtakenCopyNotes(context: Context, letters: readonly DeadLetter[]): Promise<Note[]> {
   const ids = letters.filter(({ orderingKey }) => orderingKey !== undefined).map(({ messageId }) => messageId)
   if (ids.length === 0) return []
   const counts = await inEachStore(context, ({ store }) => store.reruns.countOvertakenCopies(ids))
-  const count = counts.reduce((sum, one) => sum + one, 0)
-  return count === 0
-    ? []
-    : [
-        `Copies of a rerun that would run after a newer message of their ordering key: ${String(count)}. If their handler overwrites data, purge them, and rerun the whole key with --again.`,
-      ]
+  return noteOnCount(
+    'overtakenCopies',
+    counts.reduce((sum, one) => sum + one, 0),
+  )
 }

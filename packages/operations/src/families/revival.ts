@@ -12,23 +12,22 @@ import {
   type Refusal,
   type Revival,
 } from '@litebus/processing/internal'
-import { noteOn, noteOnSteps } from './notes.ts'
+import { note, noteOn, noteOnSteps, tally, type Note } from '../notes/note.ts'
+import { listed } from '../notes/describe.ts'
 
 /** Why a dead letter may not run, and what to do instead. */
-export function describeRefusal(refusal: Refusal): string {
+export function noteOnRefusal(refusal: Refusal): Note {
   const { parent, step } = refusal.link
-  const alone = 'or redrive the child alone (--alone)'
-  const rerun = `Rerun the parent from the step ${JSON.stringify(step.name)}, ${alone}`
+  const values = { parent: parent.id, step: JSON.stringify(step.name) }
   if (refusal.cause === 'gaveResult')
-    return `its parent ${parent.id} has given its result to ${refusal.above.parent.id}, which may have compensated the failure. ${rerun}`
-  if (refusal.cause === 'isCancelled')
-    return `its parent ${parent.id} is cancelled for good. Send a new job, ${alone}`
-  const [later = ''] = noteOnSteps('Steps since then', laterSteps(parent.steps, step))
-  return `its parent ${parent.id} has run further steps after the failure, and may have compensated it. ${later} ${rerun}`
+    return note('parentGaveResult', { ...values, above: refusal.above.parent.id })
+  if (refusal.cause === 'isCancelled') return note('parentIsCancelled', values)
+  const later = tally(laterSteps(parent.steps, step).map(({ name }) => JSON.stringify(name)))
+  return note('parentWentOn', { ...values, later: listed(later) || 'none' })
 }
 
 /** What the plan of a redrive says about families and steps. */
-export function revivalNotes({ members, links }: Revival, relatives: readonly FamilyMember[]): string[] {
+export function revivalNotes({ members, links }: Revival, relatives: readonly FamilyMember[]): Note[] {
   const revived = new Set(members)
   const others = links.filter(({ parent }) => !revived.has(parent))
   const parents = (some: readonly Link[]): FamilyMember[] => some.map(({ parent }) => parent)
@@ -47,43 +46,29 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
   const final = failures.filter(({ isFinal }) => isFinal)
   return [
     ...noteOn(
-      'Warning: cancelled messages that run again',
+      'cancelledRunAgain',
       members.filter(({ state }) => state === 'setAside'),
-      'They continue as if they had never been cancelled.',
     ),
     ...noteOn(
-      'Warning: workflows that have failed after their cancellation',
+      'failedAfterCancel',
       members.filter(({ state, hasCancellation }) => state === 'failed' && hasCancellation === true),
-      'They stay cancelled, but a failed step with mustFinish, such as a charge, can still have its effect.',
     ),
-    ...noteOn('Parents and child jobs that are redriven too', relatives),
-    ...noteOn(
-      'Parents that continue with the new outcome',
-      parents(others.filter(isListening)).filter(isQueued),
-    ),
-    ...noteOn('Parents that stay dead letters', parents(others).filter(isDead), 'Redrive them to continue.'),
-    ...noteOn(
-      'Parents that have gone on without their child',
-      parents(links.filter((link) => !isListening(link))),
-      'They may have compensated it.',
-    ),
+    ...noteOn('relativesRedriven', relatives),
+    ...noteOn('parentsContinue', parents(others.filter(isListening)).filter(isQueued)),
+    ...noteOn('parentsStayDead', parents(others).filter(isDead)),
+    ...noteOn('parentsWentOn', parents(links.filter((link) => !isListening(link)))),
     ...noteOnSteps(
-      'Failed steps that get new attempts',
+      'stepsRetried',
       failures.filter(({ hasFailures }) => hasFailures === true),
     ),
+    ...noteOnSteps('stepsStayFailed', final),
     ...noteOnSteps(
-      'Failed steps that stay failed',
-      final,
-      'A later step may have undone an earlier one, so choose the step from which to rerun such a workflow (rerun --from-step), as "Redrive a failed workflow" of the manual explains.',
-    ),
-    ...noteOnSteps(
-      'Steps that began after those failures, and may have compensated them',
+      'stepsAfterFailures',
       final.flatMap(({ later }) => later),
     ),
     ...noteOnSteps(
-      'Steps of resumable handlers that began after a failure',
+      'resumableStepsAfterFailure',
       failures.flatMap(({ isOfWorkflow, later }) => (isOfWorkflow ? [] : later)),
-      'The failed step can run again even if these later steps have compensated it.',
     ),
   ]
 }

@@ -4,7 +4,7 @@
  */
 import type { StepOutline } from '@litebus/core/adapter'
 import { isAbortedStep } from '@litebus/core/internal'
-import { noteOnSteps } from './notes.ts'
+import { noteOnSteps, type Note } from '../notes/note.ts'
 
 /** Whether the work of a step has been attempted without a stored value, and no rollback is known to have undone each attempt. */
 export function mayHaveHadEffect(step: StepOutline): boolean {
@@ -14,12 +14,8 @@ export function mayHaveHadEffect(step: StepOutline): boolean {
 }
 
 /** The warning of a repair that gives these steps a new `stepId`, unless none of them may have had an effect. */
-export function warnOfRenewedFailures(renewed: readonly StepOutline[]): string[] {
-  return noteOnSteps(
-    'Warning: steps that have failed or were aborted, and get a new stepId',
-    renewed.filter(mayHaveHadEffect),
-    'Such a step may have had its effect, for example if only the answer of a provider was lost. With a new stepId, it would have that effect a second time. Before you confirm, look up the present stepId of each step, and ask the provider whether it has booked that id.',
-  )
+export function warnOfRenewedFailures(renewed: readonly StepOutline[]): Note[] {
+  return noteOnSteps('failuresRenewed', renewed.filter(mayHaveHadEffect))
 }
 
 /** Whether the work of a step has returned its value. */
@@ -33,23 +29,17 @@ function hasCommitted({ attemptLog }: StepOutline): boolean {
 }
 
 /** The note of a rerun that repeats finished transactional steps. */
-export function noteOnRepeatedWrites(repeated: readonly StepOutline[]): string[] {
+export function noteOnRepeatedWrites(repeated: readonly StepOutline[]): Note[] {
   return noteOnSteps(
-    'Transactional steps that write a second time',
+    'writesRepeated',
     repeated.filter((step) => hasFinishedWork(step) && hasCommitted(step)),
-    'Their earlier writes stay.',
   )
 }
 
 /** The warning of a rerun that repeats other finished steps. The store does not record what a step has done, so each is named. */
-export function warnOfRepeatedEffects(repeated: readonly StepOutline[], isRenewed: boolean): string[] {
+export function warnOfRepeatedEffects(repeated: readonly StepOutline[], isRenewed: boolean): Note[] {
   return noteOnSteps(
-    `Warning: finished steps that can repeat an effect, with ${isRenewed ? 'a new' : 'the same'} stepId`,
+    isRenewed ? 'effectsWithNewId' : 'effectsWithSameId',
     repeated.filter((step) => hasFinishedWork(step) && !hasCommitted(step)),
-    `${
-      isRenewed
-        ? 'If such a step calls a provider, that sees a new request, and acts a second time: a customer is charged again, unless you refund the first charge.'
-        : 'If such a step calls a provider that remembers this id, it corrects nothing: the provider returns its first answer, or refuses changed data, which fails the step and starts any cleanup. A provider that has forgotten or ignores the id acts a second time. So does the provider of a step that a release has renamed since, because that step gets a new id.'
-    } Try one workflow first, as in "Correct a wrong amount" of the manual.`,
   )
 }

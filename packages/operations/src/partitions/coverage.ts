@@ -4,6 +4,7 @@ import { errorType } from '@litebus/core/internal'
 import type { Redrive } from '@litebus/redrive'
 import type { Context, Partitioned } from '../options.ts'
 import type { Operations } from '../operations-type.ts'
+import { optionIn } from '../notes/words.ts'
 
 type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
@@ -12,6 +13,7 @@ type Around = (name: string, call: (operations: Operations) => Promise<unknown>)
 /** The changes that depend on what they read, and their dry runs. They reject if a partition is unavailable. */
 const strict: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
   'preview',
+  'effectsOf',
   'act',
   'previewErasure',
   'erase',
@@ -104,7 +106,7 @@ const changes: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${k
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows
  * each call. It costs a store that is no partition nothing, except one statement before a change after idle time.
  */
-function onSingleStore({ storage: { inbox }, store }: Context, operations: Operations): Around {
+function onSingleStore({ storage: { inbox }, store, words }: Context, operations: Operations): Around {
   const check = async ({ beforeChange = false, mayFail = false }): Promise<void> => {
     const { partition: record } = inbox
     const place = await (record?.readIfSeen?.({ beforeChange }) ?? record?.read())?.catch(
@@ -114,7 +116,7 @@ function onSingleStore({ storage: { inbox }, store }: Context, operations: Opera
     )
     if (place !== undefined && place.partitions.length > 1)
       throw new InvalidOperationError(
-        `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage, which the CLI takes from --storage MODULE`,
+        `expected all partitions of the service (${place.partitions.join(', ')}), found only the database of partition ${place.name}: use the partitioned storage${optionIn(words, 'storage')}`,
       )
   }
   return async (name, call) => {

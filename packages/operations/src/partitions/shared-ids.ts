@@ -12,6 +12,6 @@ export async function refuseSharedIds<TPort>(
   for (const [id, places] of Map.groupBy(found.flat(), (one) => one.id))
     if (places.length > 1)
       throw new InvalidOperationError(
-        `expected the message ${id} in one partition, found it in ${places.map(({ partition }) => partition).join(' and ')}: confine the change to one (--partition)`,
+        `expected the message ${id} in one partition, found it in ${places.map(({ partition }) => partition).join(' and ')}: select one partition for the change`,
       )
 }

@@ -1,4 +1,5 @@
 import type { ListPosition, MessageChange, ServiceChange, WorkItem, WorkStore } from '@litebus/core/adapter'
+import { selectedIn, sumOfEffects } from '@litebus/core/internal'
 import { combineErasure } from './erasure.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged } from './lists.ts'
@@ -77,12 +78,19 @@ export function combineWork(
       return (await targetsOf(change).all((store) => store.preview(change))).reduce((a, b) => a + b)
     },
     // The partitions follow each other. A position is the index of one, and the position within it.
-    async changeMessages(change, note, { limit, after: position }) {
+    async changeMessages(change, note, { limit, after: position, total }) {
       const [index = '0', first, ...rest]: readonly string[] = position ?? []
       const after: ListPosition | undefined = first === undefined ? undefined : [first, ...rest]
-      const [changed] = await stores
-        .within(String(stores.names[Number(index)]))
-        .all((store) => store.changeMessages(change, note, { limit, after }))
+      const own = String(stores.names[Number(index)])
+      const { actionId } = note
+      const ofOthers =
+        total === undefined || actionId === undefined
+          ? []
+          : await stores.all(async (store, name) =>
+              name === own ? {} : ((await store.effectsOf(actionId)) ?? {}),
+            )
+      const range = { limit, after, total: total && total - selectedIn(sumOfEffects(ofOthers)) }
+      const [changed] = await stores.within(own).all((store) => store.changeMessages(change, note, range))
       const { next, ...result } = changed ?? { ids: [] }
       if (next !== undefined) return { ...result, next: [index, ...next] }
       return {
@@ -99,6 +107,13 @@ export function combineWork(
         read: (store, part) => store.wholeActions(part),
         rank: newestFirst,
       }),
+    async effectsOf(actionId) {
+      const found = (await stores.all((store) => store.effectsOf(actionId))).filter(
+        (one) => one !== undefined,
+      )
+      return found.length === 0 ? undefined : sumOfEffects(found)
+    },
+    changedBy: async (actionId) => (await stores.all((store) => store.changedBy(actionId))).flat(),
     originalBody: async (axis, id) =>
       (await stores.read((store) => store.originalBody(axis, id))).find(Boolean),
     record: async (axis) => (await stores.all((store) => store.record(axis))).includes(true),

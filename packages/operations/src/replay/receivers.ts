@@ -1,19 +1,15 @@
 /* Who gets a replay. A sender does not know the subscribers of its streams, so it can only compare a name with those that it does know. */
 import type { ReplayFilter, ReplayStore } from '@litebus/core/adapter'
 import type { ReplayReceivers } from './types.ts'
+import { note, type Note } from '../notes/note.ts'
 
 /** Refuses a replay without a receiver, or with a misspelt one. */
 export async function checkReceivers(
   replays: ReplayStore,
   { to, group, from }: ReplayFilter,
   { toAll = false, services = [], asTyped = false }: ReplayReceivers,
-): Promise<{ readonly refusal?: string; readonly warnings: readonly string[] }> {
-  if ((to ?? group) === undefined && !toAll)
-    return {
-      refusal:
-        'expected a receiver, found none: name a service (--to) or a handler group (--handler-group). For every subscriber, whose newer handlers and sagas then handle the events as new, pass toAll (--all)',
-      warnings: [],
-    }
+): Promise<{ readonly refusal?: Note; readonly warnings: readonly string[] }> {
+  if ((to ?? group) === undefined && !toAll) return { refusal: note('noReceiver'), warnings: [] }
   if (to === undefined || services.includes(to)) return { warnings: [] }
   // Without a receiver, a filter omits all commands.
   const { omitted = [] } = await replays.survey(from === undefined ? {} : { from })
@@ -21,9 +17,7 @@ export async function checkReceivers(
   if (known.includes(to)) return { warnings: [] }
   const meant = asTyped ? undefined : known.find((name) => differByOneSlip(name, to))
   return {
-    ...(meant !== undefined && {
-      refusal: `expected a known service, found ${to}, which resembles ${meant}: correct the name. If that service exists too, pass asTyped (--as-typed)`,
-    }),
+    ...(meant !== undefined && { refusal: note('misspeltReceiver', { to, meant }) }),
     warnings: [
       `The name ${to} cannot be checked here. If it is misspelt, every subscriber skips the events, so look for them in that service afterwards.`,
     ],

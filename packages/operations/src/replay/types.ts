@@ -1,12 +1,16 @@
 import type { Replay, ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
 import type { AuditEntry, Page, PageRequest } from '../types.ts'
+import { type Note } from '../notes/note.ts'
+import { type Choice } from '../notes/words.ts'
 
 /** The result of a dry run. */
 export interface ReplayPlan extends ReplaySurvey {
   /** Who may get duplicates, and what cannot be replayed. */
   readonly warnings: readonly string[]
   /** Why `replay` would refuse it. */
-  readonly refusal?: string
+  readonly refusal?: Note
+  /** The alternatives that the refusal names. */
+  readonly choices: readonly Choice[]
 }
 
 /** Confirms who gets a replay. */

@@ -1,4 +1,4 @@
-import type { MessageOutcome, MessageSummary, WorkFilter } from '@litebus/core/adapter'
+import type { MessageOutcome, MessageState, MessageSummary, WorkFilter } from '@litebus/core/adapter'
 import { cancelledByOperator, errorContains, statesOfOutcomes } from '@litebus/core/internal'
 import type { WaitReason } from '@litebus/processing/internal'
 
@@ -32,6 +32,18 @@ export const messageOutcomes: readonly MessageOutcome[] = Object.freeze(
   Object.keys(statesOfOutcomes) as MessageOutcome[],
 )
 
+/** The state of a message. `parked` is a dead letter, and `cancelled` a message that an operator has cancelled. */
+export type State = MessageState | 'cancelled'
+
+/** The criteria that apply to ordering keys. They select the message that holds a key. */
+export type KeyCriteria = Pick<
+  Criteria,
+  'ids' | 'group' | 'contract' | 'tenant' | 'orderingKey' | 'from' | 'before' | 'error'
+> & {
+  /** The state of that message. */
+  readonly state?: MessageState
+}
+
 /** Filters as callers pass them: each has a value, or is left out. */
 export type Given<T> = { [Name in keyof T]: Exclude<T[Name], undefined> }
 
@@ -39,7 +51,15 @@ export type Given<T> = { [Name in keyof T]: Exclude<T[Name], undefined> }
 export type Loose<T> = { [Name in keyof T]: T[Name] | undefined }
 
 /** What lists and actions select by. All given fields must match, and one that is `undefined` is refused. */
-export interface Criteria extends Given<WorkFilter> {
+export interface Criteria extends Given<
+  Omit<WorkFilter, 'state' | 'parked' | 'failureCode' | 'idempotencyKeys'>
+> {
+  /** Their state, or several. @defaultValue with `ids` or `outcome`, any; otherwise waiting, running and retrying */
+  readonly state?: State | readonly State[]
+  /** The idempotency key that their sender gave them. */
+  readonly idempotencyKey?: string
+  /** The cause of dead letters, by the `groupId` that `deadLetters.groups` reports. It implies their state. */
+  readonly cause?: string
   /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `activity: 'retry'`. */
   readonly error?: string
   /** Why they wait, as `whyOf` names it. The reasons of dead letters imply that state. */
@@ -50,6 +70,8 @@ export interface Criteria extends Given<WorkFilter> {
 export type TimerCriteria = Pick<Criteria, 'contract' | 'tenant' | 'from' | 'before' | 'encryptionKey'> & {
   /** Their business key. */
   readonly key?: string
+  /** A part of their business key. */
+  readonly keyContains?: string
 }
 
 /** The criteria that apply to former dead letters. */
@@ -99,7 +121,10 @@ export function factsOf(message: MessageSummary, reason?: WaitReason): Facts {
 }
 
 /** Whether an item meets all criteria. */
-export function matches(criteria: Loose<Criteria>, facts: Facts): boolean {
+export function matches(
+  criteria: Loose<Omit<Criteria, 'state'>> & Pick<Loose<KeyCriteria>, 'state'>,
+  facts: Facts,
+): boolean {
   const { ids, from, before, handledFrom, handledBefore, error, encryptionKey } = criteria
   const handledAt = facts.state === 'succeeded' ? Number(facts.endedAt) : NaN
   const { id = '', at, keyIds = [], failures = [] } = facts

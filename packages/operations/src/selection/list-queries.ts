@@ -4,7 +4,7 @@ import { isUuid } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
-import type { MessageSelection } from '../service-types.ts'
+import type { MessageSelection, WithContract } from '../service-types.ts'
 import { countSome } from './select-messages.ts'
 
 /** The first bytes of a stored body. */
@@ -23,7 +23,7 @@ export interface ListQueries {
    * Counts the selected messages up to 10,000. It examines about that many rows of their state, so an inexact count can be
    * lower. With `error`, `why`, `payload` or `encryptionKey`, or a storage that cannot count like this, it examines 1,000.
    */
-  count(selection?: MessageSelection): Promise<BoundedCount>
+  count(selection?: WithContract<MessageSelection>): Promise<BoundedCount>
   /**
    * The starts of the payloads of up to 1,000 messages. It decrypts nothing, and leaves out deleted payloads.
    *
@@ -39,7 +39,7 @@ const startBytes = 256
 export function createListQueries(context: Context): ListQueries {
   return {
     async count(selection = {}) {
-      const { axis, ...criteria } = readRequest('selection', selection)
+      const { axis, ...criteria } = readRequest('selection', selection as MessageSelection)
       const counts = await inEachStore(context, (one) => countSome(one, axis, criteria, maxCount + 1))
       const sum = counts.reduce((total, { count }) => total + count, 0)
       return {

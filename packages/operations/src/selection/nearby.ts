@@ -1,7 +1,7 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { MessageSelection } from '../service-types.ts'
 import type { Operations } from '../operations-type.ts'
-import type { Selector } from './select-messages.ts'
+import type { Selection } from './resolve.ts'
 
 const textFields = ['orderingKey', 'tenant', 'contract', 'group'] as const
 const mostFound = 3
@@ -28,7 +28,7 @@ export async function findNearby(
   return found
 }
 
-function* variantsOf(selection: MessageSelection): Iterable<Selector> {
+function* variantsOf(selection: MessageSelection): Iterable<Selection> {
   const { axis, ids, orderingKey } = selection
   // Succeeded messages are too many to search without an index. A payload search has its own time limit.
   const states =
@@ -37,6 +37,7 @@ function* variantsOf(selection: MessageSelection): Iterable<Selector> {
       : ([
           undefined,
           'parked',
+          'cancelled',
           ...((orderingKey ?? selection.payload) ? (['succeeded'] as const) : []),
         ] as const)
   for (const state of states) if (state !== selection.state) yield { ...selection, state }

@@ -6,6 +6,7 @@ import { sqlRequests, payloadOf } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { decodeCursor, encodeCursor } from '../pages.ts'
 import type { Page, PageRequest, PayloadCoverage } from '../types.ts'
+import { noteOnCount, type Note } from '../notes/note.ts'
 
 /** Matches a field of a JSON payload, as it is stored. */
 export interface PayloadMatch {
@@ -71,15 +72,8 @@ export async function searchPayloads(
 }
 
 /** Says what a payload search has left out, if anything. */
-export function describeGaps({
-  expired,
-  unreadable,
-}: Pick<PayloadCoverage, 'expired' | 'unreadable'>): string[] {
-  return [
-    expired > 0 && `Not searched, since retention or erasure has deleted the payload: ${String(expired)}.`,
-    unreadable > 0 &&
-      `Not searched, since the payload is not JSON, is nested too deeply or needs an encryption key: ${String(unreadable)}.`,
-  ].filter((text) => text !== false)
+export function noteOnGaps({ expired, unreadable }: Pick<PayloadCoverage, 'expired' | 'unreadable'>): Note[] {
+  return [...noteOnCount('expiredPayloads', expired), ...noteOnCount('unreadablePayloads', unreadable)]
 }
 
 /** Rejects if the payload cannot be read. */

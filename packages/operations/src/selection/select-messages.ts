@@ -4,29 +4,29 @@ import type {
   Axis,
   BoundedCount,
   MessageChange,
+  MessageState,
   MessageSummary,
   WorkCount,
   WorkFilter,
   WorkItem,
   WorkStore,
 } from '@litebus/core/adapter'
-import { filterOfChange, isNewestFirst, statesOfOutcomes } from '@litebus/core/internal'
+import { isNewestFirst } from '@litebus/core/internal'
 import { readSituation, reasonOf, type Situation } from '@litebus/processing/internal'
-import { noteOnOmitted } from '../families/notes.ts'
+import { noteOnCount, type Note } from '../notes/note.ts'
 import type { Context } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import { largestCounts } from '../partitions/merge.ts'
-import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
+import type { ExplainedMessage } from '../service-types.ts'
 import { stepFailureOf } from '../steps.ts'
 import type { Page, PageRequest } from '../types.ts'
 import { currentStepIdOf } from '../workflows/step-ids.ts'
-import { factsOf, hasError, isRetryingStep, matches, whyOf, type Loose } from './criteria.ts'
-import { describeGaps, searchPayloads } from './search-payloads.ts'
-
-/** A validated selection. */
-export type Selector = Loose<MessageSelection>
+import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
+import { noteOnGaps, searchPayloads } from './search-payloads.ts'
+import { resolveSelection, statesOf, unfinishedStates, type Selection, type Selector } from './resolve.ts'
+import { skippedAmong } from '../skipped-letters.ts'
 
 /** The ids of an action are held in memory. */
 const maxIds = 500_000
@@ -39,65 +39,44 @@ function needsScan({
   handledFrom,
   handledBefore,
   encryptionKey,
-  error,
-  why,
-  activity,
   step,
   outcome,
-  payload,
-  withoutCancelled,
+  ...others
 }: Selector): boolean {
   return (
-    withoutCancelled === true ||
     (from ??
       before ??
       handledFrom ??
       handledBefore ??
       encryptionKey ??
-      error ??
-      why ??
-      activity ??
       step ??
       outcome ??
-      payload) !== undefined
+      others.activity) !== undefined || isBeyondStore(others)
   )
 }
 
-function withState(criteria: Selector): Selector {
-  const { state, outcome, why = '', handledFrom, handledBefore } = criteria
-  const [only, other] = outcome === undefined ? [] : statesOfOutcomes[outcome]
-  if (state === undefined && only !== undefined && other === undefined) return { ...criteria, state: only }
-  if (state === undefined && (handledFrom ?? handledBefore) !== undefined)
-    return { ...criteria, state: 'succeeded' }
-  return state === undefined && ['deadLettered', 'setAside', 'cancelled'].includes(why)
-    ? { ...criteria, state: 'parked' }
-    : criteria
-}
-
-/** Whether a selection can have only waiting and running messages. */
-export function listsOnlyQueued(criteria: Selector): boolean {
-  const { state } = withState(criteria)
-  return state === undefined
-    ? (criteria.ids ?? criteria.outcome) === undefined
-    : state !== 'parked' && state !== 'succeeded'
+function isBeyondStore({ error, why, payload, category }: Selector): boolean {
+  return (error ?? why ?? payload ?? category) !== undefined
 }
 
 /** Reads a page of the selected messages. */
 export async function listMessages(
   context: Context,
   axis: Axis,
-  criteria: Selector,
+  selection: Selection,
   request: PageRequest & { readonly limit: number },
 ): Promise<Page<ExplainedMessage>> {
+  const criteria = await resolveSelection(context, axis, selection)
   const situation = await readSituation(context)
   const page = await listItems(context, axis, criteria, request, situation)
   const items: ExplainedMessage[] = []
   // A selection by reason has to agree with its actions, which examine the whole queue.
   const explaining = criteria.why === undefined ? withoutQueueScan(context, situation) : situation
+  const skipped = await skippedAmong(context, axis, page.items)
   for (const item of page.items) {
     const stepFailure = await stepFailureOf(context, item.message)
     items.push({
-      ...(await explain(item, explaining)),
+      ...(await explain(item, explaining, { isSkipped: skipped.has(item.message.id) })),
       ...(stepFailure && { stepFailure }),
       ...(criteria.step !== undefined && (await currentStepIdOf(context, item.message, situation.instances))),
     })
@@ -132,13 +111,16 @@ async function listItems(
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     ((criteria.activity === undefined || isRetryingStep(item.message)) &&
-      (criteria.withoutCancelled !== true || whyOf(item.message) !== 'cancelled') &&
-      matches(criteria, {
-        ...factsOf(item.message, await reasonOf(item, situation)),
-        keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
-        stepFailure: criteria.error === undefined ? undefined : await stepFailureOf(context, item.message),
-      }))
-  const { payload, ...filter } = withState(criteria)
+      (criteria.category === undefined || criteria.category === item.message.failures.at(-1)?.category) &&
+      matches(
+        { ...criteria, state: undefined },
+        {
+          ...factsOf(item.message, await reasonOf(item, situation)),
+          keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
+          stepFailure: criteria.error === undefined ? undefined : await stepFailureOf(context, item.message),
+        },
+      ))
+  const { payload, ...filter } = criteria
   if (payload === undefined)
     return readPage([(range) => context.work.browse(axis, filter, range)], request, () => 0, accepts)
   const found = await searchPayloads(context, { ...filter, axis, payload }, request)
@@ -147,7 +129,11 @@ async function listItems(
 }
 
 /** Leaves out what is stored after its start, so that it cannot follow a flood for ever. */
-async function* scan(context: Context, axis: Axis, criteria: Selector): AsyncIterable<Page<MessageSummary>> {
+export async function* scan(
+  context: Context,
+  axis: Axis,
+  criteria: Selector,
+): AsyncIterable<Page<MessageSummary>> {
   let after: string | undefined
   const end = (await context.timers.state()).now + 1
   const before = new Date(Math.min(criteria.before?.getTime() ?? end, end))
@@ -164,32 +150,37 @@ async function* scan(context: Context, axis: Axis, criteria: Selector): AsyncIte
   } while (after !== undefined)
 }
 
-/** A store cannot count dead letters without the cancelled ones, but it can count both of these selections, whose difference they are. */
-function withAndOnlyCancelled({
-  withoutCancelled,
-  ...all
-}: Selector): Record<'all' | 'cancelled', Selector> | undefined {
-  return withoutCancelled === true && all.state === 'parked' && all.outcome === undefined
-    ? { all, cancelled: { ...all, outcome: 'cancelled' } }
-    : undefined
-}
-
 /** The 100 largest counts of the selected messages. */
 export async function countMessages(
   context: Context,
   axis: Axis,
-  criteria: Selector,
+  selection: Selection,
   by: Parameters<WorkStore['count']>[2] | 'step',
 ): Promise<readonly WorkCount[]> {
-  const parts = withAndOnlyCancelled(criteria)
-  if (parts !== undefined) {
-    const [all, cancelled] = [
-      await countMessages(context, axis, parts.all, by),
-      await countMessages(context, axis, parts.cancelled, by),
-    ]
-    const negated = cancelled.map(({ name, count }) => ({ name, count: -count }))
-    return largestCounts([all, negated]).filter(({ count }) => count > 0)
-  }
+  const criteria = await resolveSelection(context, axis, selection)
+  const counts = await countBy(context, axis, criteria, by)
+  const parked = by === 'state' ? counts.find(({ name }) => name === 'parked')?.count : undefined
+  if (parked === undefined || criteria.parked === 'failed') return counts
+  // A store counts cancelled messages as dead letters.
+  const [{ count = 0 } = {}] = await countBy(
+    context,
+    axis,
+    { ...criteria, state: 'parked', parked: 'cancelled' },
+    by,
+  )
+  const moved = [
+    { name: 'parked', count: -count },
+    { name: 'cancelled', count },
+  ]
+  return largestCounts([counts, moved]).filter((one) => one.count > 0)
+}
+
+async function countBy(
+  context: Context,
+  axis: Axis,
+  criteria: Selector,
+  by: Parameters<typeof countMessages>[3],
+): Promise<readonly WorkCount[]> {
   if (!needsScan(criteria)) {
     if (by !== 'step') return context.work.count(axis, criteria, by)
     const counts =
@@ -214,25 +205,17 @@ export async function countMessages(
 export async function countSome(
   context: Context,
   axis: Axis,
-  criteria: Selector,
+  selection: Selection,
   maxRows: number,
 ): Promise<BoundedCount> {
-  const parts = withAndOnlyCancelled(criteria)
-  if (parts !== undefined) {
-    const [all, cancelled] = [
-      await countSome(context, axis, parts.all, maxRows),
-      await countSome(context, axis, parts.cancelled, maxRows),
-    ]
-    return { count: Math.max(0, all.count - cancelled.count), isExact: all.isExact && cancelled.isExact }
-  }
-  const { error, why, payload, encryptionKey, withoutCancelled, ...filter } = withState(criteria)
+  const criteria = await resolveSelection(context, axis, selection)
   if (
     context.work.countAmong !== undefined &&
-    withoutCancelled !== true &&
-    (error ?? why ?? payload ?? encryptionKey) === undefined
+    !isBeyondStore(criteria) &&
+    criteria.encryptionKey === undefined
   )
-    return context.work.countAmong(axis, filter, maxRows)
-  const rows = await context.work.browse(axis, { ...filter, encryptionKey }, { limit: maxExamined + 1 })
+    return context.work.countAmong(axis, criteria, maxRows)
+  const rows = await context.work.browse(axis, criteria, { limit: maxExamined + 1 })
   const ids = rows.slice(0, maxExamined).map(({ item }) => item.message.id)
   const isExact = rows.length <= maxExamined
   if (ids.length === 0 || !needsScan(criteria)) return { count: ids.length, isExact }
@@ -253,33 +236,49 @@ export interface ChangeFilters {
   /** The number of those messages. */
   readonly count: number
   /** Names what they leave out. */
-  readonly gaps: readonly string[]
-  readonly refusal?: string | undefined
+  readonly omitted: readonly Note[]
+  /** The states in which the action may change them. */
+  readonly states: readonly MessageState[]
+  readonly refusal?: Note | undefined
 }
 
 /** Translates the selection of a change. */
-export async function filtersOf(context: Context, change: MessageChange): Promise<ChangeFilters> {
-  const { action, axis } = change
-  const criteria: Selector = filterOfChange(change)
-  if (!needsScan(criteria)) {
-    const counts = await context.work.count(axis, criteria, 'state')
-    return { filters: [criteria], count: counts.reduce((sum, { count }) => sum + count, 0), gaps: [] }
+export async function filtersOf(
+  context: Context,
+  change: Pick<MessageChange, 'action' | 'axis'>,
+  selection: Selection,
+  accepts?: (message: MessageSummary) => boolean,
+): Promise<ChangeFilters> {
+  const criteria = await resolveSelection(context, change.axis, selection)
+  if (!needsScan(criteria) && accepts === undefined) {
+    const counts = await context.work.count(change.axis, criteria, 'state')
+    const states = plannedStates(criteria, new Set(counts.map(({ name }) => name)))
+    return {
+      filters: [criteria],
+      count: counts.reduce((sum, { count }) => sum + count, 0),
+      omitted: [],
+      states,
+    }
   }
-  const { state } = withState(criteria)
-  // Only a purge could reach a message that has finished meanwhile. It removes the attempted first message of a key last.
-  const states =
-    action === 'purge' && (state ?? criteria.ids ?? criteria.outcome) === undefined
-      ? (['awaiting', 'retryScheduled'] as const)
-      : [state]
-  const selected = await select(context, { ...criteria, axis })
+  const found = new Set<string>()
+  const selected = await selectBy(context, change.axis, criteria, (message) => {
+    found.add(message.state)
+    return accepts?.(message) ?? true
+  })
   const { batches } = selected
+  const states = plannedStates(criteria, found)
   return {
-    filters: (isNewestFirst(change) ? batches.toReversed() : batches).flatMap((ids) =>
-      states.map((one) => ({ ids, state: one })),
-    ),
+    filters: (isNewestFirst(change) ? batches.toReversed() : batches).map((ids) => ({ ids, state: states })),
     count: batches.flat().length,
-    gaps: describeUnselected([selected]),
+    omitted: noteOnUnselected([selected]),
+    states,
   }
+}
+
+/** Ids select messages in any state, so their plan holds for the states in which it has found them. An unfinished one may go on running. */
+function plannedStates(criteria: Selector, found: ReadonlySet<string>): readonly MessageState[] {
+  const kinds = [unfinishedStates, ['parked'], ['succeeded']] as const
+  return statesOf(criteria) ?? kinds.filter((kind) => kind.some((state) => found.has(state))).flat()
 }
 
 /** The messages to which an action may apply. */
@@ -297,8 +296,17 @@ export interface Selected {
 /** Selects the messages of an action: those that `listMessages` lists, and `accepts` accepts. */
 export async function select(
   context: Context,
-  { axis = 'inbox', ...criteria }: Selector,
+  { axis = 'inbox', ...selection }: Selection,
   accepts: (message: MessageSummary) => boolean = () => true,
+): Promise<Selected> {
+  return selectBy(context, axis, await resolveSelection(context, axis, selection), accepts)
+}
+
+async function selectBy(
+  context: Context,
+  axis: Axis,
+  criteria: Selector,
+  accepts: (message: MessageSummary) => boolean,
 ): Promise<Selected> {
   const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }
   let count = 0
@@ -318,20 +326,16 @@ export async function select(
       )
   }
   // Succeeded messages are listed newest first.
-  if (withState(criteria).state === 'succeeded')
-    for (const list of [found.batches, ...found.batches]) list.reverse()
+  if (criteria.state === 'succeeded') for (const list of [found.batches, ...found.batches]) list.reverse()
   return found
 }
 
 /** Names what some selections have left out. */
-export function describeUnselected(all: readonly Omit<Selected, 'batches'>[]): string[] {
+export function noteOnUnselected(all: readonly Omit<Selected, 'batches'>[]): Note[] {
   const sum = (name: Exclude<keyof Selected, 'batches'>): number =>
     all.reduce((total, one) => total + one[name], 0)
   return [
-    ...describeGaps({ expired: sum('expired'), unreadable: sum('unreadable') }),
-    ...noteOnOmitted(
-      sum('inBackoff'),
-      "only a step in its backoff has that error. To select them, add activity: 'retry' (--why step-retry)",
-    ),
+    ...noteOnGaps({ expired: sum('expired'), unreadable: sum('unreadable') }),
+    ...noteOnCount('inBackoff', sum('inBackoff')),
   ]
 }

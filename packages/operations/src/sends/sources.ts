@@ -15,6 +15,7 @@ import { createMessageWriter, cipherOf, internalsOf, type SendDrafts } from '@li
 import type { Context } from '../options.ts'
 import type { SendableContract } from './types.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
+import { optionIn } from '../notes/words.ts'
 
 /** A contract, and how its rows are built. */
 export interface Source extends SendableContract {
@@ -35,8 +36,6 @@ interface Service {
 }
 
 type Way = Omit<Source, 'name' | 'groups'>
-
-const passBus = 'pass bus (--bus MODULE, the module that exports the bus)'
 
 /** The contracts that have a handler according to one store. */
 export async function readSources(
@@ -106,6 +105,7 @@ function byReports(
     all ? all.contracts.filter((one) => one.name === name).map((one) => ({ ...all, ...one })) : [],
   )
   const [first] = reports
+  const passBus = `give this tool the bus of the service${optionIn(context.words, 'bus')}`
   if (first === undefined)
     return refused(
       isNotLocal(name, instances)
@@ -134,7 +134,7 @@ function byReports(
   const encrypts = reports.some((one) => one.encrypts)
   if (encrypts && !context.cipher.encrypts)
     return refused(
-      "expected a current encryption key, since the service encrypts, found none: pass encryption (--encryption MODULE, the module that exports the bus's option)",
+      `expected a current encryption key, since the service encrypts, found none: give this tool the encryption of the service${optionIn(context.words, 'encryption')}`,
     )
   const known = contracts.filter((one) => one.name === name)
   const limits = reports.map((one) => one.maxMessageBytes).filter((bytes) => bytes > 0)

@@ -3,11 +3,12 @@ import { Buffer } from 'node:buffer'
 import { ArgumentError } from '@litebus/core'
 import { isRoundedInteger } from '@litebus/core/internal'
 import { parseJson, placeOf } from './syntax.ts'
+import { noteOnCount, type Note } from '../notes/note.ts'
 
 /** What the numbers of a text lose. */
 export interface Rounding {
   /** The warning for the operator, if there is anything to lose. */
-  readonly warning: string | undefined
+  readonly notes: readonly Note[]
   /** Whether a number is an integer beyond the safe ones, or loses digits before its point. */
   readonly isOutOfRange: boolean
 }
@@ -51,7 +52,7 @@ export function findLosses(text: string): Rounding {
     }
   }
   return {
-    warning: firstRounded === undefined ? undefined : warn(placeOf(text, firstRounded), rounded),
+    notes: noteOnCount('roundedNumbers', rounded, { place: placeOf(text, firstRounded ?? 0) }),
     isOutOfRange,
   }
 }
@@ -62,9 +63,9 @@ export function findLosses(text: string): Rounding {
  *
  * @throws ArgumentError if an object has a field twice.
  */
-export function describeRounding(payload: string): string | undefined {
+export function noteOnRounding(payload: string): Note | undefined {
   const parsed = parseJson(Buffer.from(payload))
-  return 'fault' in parsed ? undefined : findLosses(parsed.text).warning
+  return 'fault' in parsed ? undefined : findLosses(parsed.text).notes[0]
 }
 
 function matchAt(pattern: RegExp, text: string, offset: number): string | undefined {
@@ -79,11 +80,6 @@ function digitsOf(source: string): string {
   let end = digits.length
   while (digits[end - 1] === '0') end -= 1
   return digits.slice(0, end)
-}
-
-function warn(place: string, count: number): string {
-  const others = count > 1 ? `, and so do ${String(count - 1)} more` : ''
-  return `Warning: the number at ${place} has more digits than JavaScript keeps${others}. The handler gets a rounded value. To keep all digits, write it as a string.`
 }
 
 function repeatedField(place: string): ArgumentError {

@@ -15,7 +15,3 @@ export async function heldByChange(context: Context, ids: readonly string[]): Pr
     if ((await reasonOf(item, situation))?.hold === 'changedWorkflow') held.add(item.message.id)
   return held
 }
-
-/** What has to precede the repair of such a job. */
-export const deployFirst =
-  'deploy a function that keeps the former path for its context.revision, or roll the release back'

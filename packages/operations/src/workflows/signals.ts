@@ -1,17 +1,18 @@
 import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
 import type { NewSignal, WorkStore } from '@litebus/core/adapter'
-import { uuidV7, liteBusNamespace, uuidV5, isEncrypted } from '@litebus/core/internal'
+import { liteBusNamespace, uuidV5, isEncrypted, cancelledByOperator } from '@litebus/core/internal'
 import { isUnfinished, readJobs } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import { checkPayload } from '../correction.ts'
-import { noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
-import type { Planner } from '../actions/types.ts'
+import { note, noteOn, noteOnCount, noteOnSteps, type Note } from '../notes/note.ts'
 import type { Context, StoreContext } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
-import { describeUnselected, select } from '../selection/select-messages.ts'
+import { noteOnUnselected, select } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
-import { throwRefusal, unmatchedOf, withRefusal } from '../plans.ts'
+import { unmatchedOf } from '../actions/unmatched-ids.ts'
+import { onSelected, type Draft, type Terms } from '../actions/draft.ts'
+import { optionIn } from '../notes/words.ts'
 
 /** Each costs a few statements. */
 const maxJobs = 10_000
@@ -47,102 +48,102 @@ interface Target {
   readonly work: WorkStore
 }
 
+/** Why a job cannot. */
+type Omission = 'notWaiting' | 'deadLettersWait' | 'refuseSignals'
+
 interface Targets {
   readonly targets: readonly Target[]
-  readonly notes: readonly string[]
+  readonly omitted: readonly Note[]
 }
 
-/** Stores each signal in its own transaction, and audits it without its payload. A repeat for the same wait has the count 0. */
-export function signalsOf(
+/** Drafts signals. Each is stored in its own transaction, and audited without its payload. A repeat for the same wait has no effect. */
+export async function draftSignal(
   context: Context,
-  refusalOf: () => Promise<string | undefined>,
-): Planner<SignalRequest | SignalSelection> {
-  const prepare = async (given: SignalRequest | SignalSelection, isPreview: boolean, storedBy?: Date) => {
-    const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
-    const { signal: name } = request
-    const countedAt = storedBy ?? new Date((await context.timers.state()).now)
-    const { targets, notes: omissions } = await ('id' in request
-      ? onlyTarget(context, request)
-      : selectedTargets(context, request, countedAt))
-    const known = context.contracts.filter((one) => one.name === name)
-    const isDraft = isPreview && request.body === undefined
-    const { text, warnings } = isDraft ? { text: '', warnings: [] } : await encode(request, known)
-    const keyOf = async (target: Target) => {
-      const key = await context.cipher.keyFor(target.job.tenantId)
-      if (key !== undefined || !target.isEncrypted) return key
-      throw new InvalidOperationError(
-        'expected a current encryption key, since the job is encrypted, found none: pass encryption (--encryption)',
-      )
-    }
-    for (const target of targets) await keyOf(target)
-    const signalFor = async (target: Target): Promise<NewSignal> => ({
-      ...target.job,
-      id: uuidV5(
-        liteBusNamespace,
-        JSON.stringify(['operator', target.wait.name || name, target.wait.startedAt]),
-      ),
-      name,
-      value: (await keyOf(target))?.encrypt('step', text) ?? text,
-      limits,
-      keepIfFailed: request.keepIfFailed,
-    })
-    const notes = [...describeTargets(targets, name), ...omissions, ...warnings]
-    if (known.length === 0 && !isDraft)
-      notes.push(
-        `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
-      )
-    const unmatched = unmatchedOf(
-      'id' in request ? [] : request.ids,
-      targets.map(({ job }) => job.jobId),
+  given: SignalRequest | SignalSelection,
+  terms: Terms,
+): Promise<Draft> {
+  const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
+  const { signal: name, keepIfFailed } = request
+  const { targets, omitted } = await ('id' in request
+    ? onlyTarget(context, request)
+    : selectedTargets(context, request, terms.storedBy))
+  const known = context.contracts.filter((one) => one.name === name)
+  const { text, notes } =
+    terms.isPreview && request.body === undefined
+      ? { text: '', notes: [] }
+      : await encode(context, request, known)
+  const keyOf = async (target: Target) => {
+    const key = await context.cipher.keyFor(target.job.tenantId)
+    if (key !== undefined || !target.isEncrypted) return key
+    throw new InvalidOperationError(
+      `expected a current encryption key, since the job is encrypted, found none: give this tool the encryption of the service${optionIn(context.words, 'encryption')}`,
     )
-    return { targets, signalFor, notes, countedAt, unmatched }
   }
+  for (const target of targets) await keyOf(target)
+  const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
   return {
-    async preview(request) {
-      const { targets, notes, countedAt, unmatched } = await prepare(request, true)
-      const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
-      return {
-        count: targets.length,
-        countedAt,
-        step: other === undefined ? step : '',
-        ...unmatched,
-        ...withRefusal(notes, await refusalOf()),
-      }
+    effects: onSelected('signalled', targets.length),
+    omitted,
+    notes: [
+      ...noteOnSteps(
+        'stepsReceive',
+        targets.filter(({ isDead }) => !isDead).map(({ wait }) => wait),
+        { signal: name },
+      ),
+      ...noteOn(
+        'deadLettersKeep',
+        targets
+          .filter(({ isDead }) => isDead)
+          .map(({ job }) => ({ id: job.jobId, contractName: job.jobName })),
+        { signal: name },
+      ),
+      ...notes,
+    ],
+    details: {
+      step: other === undefined ? step : '',
+      ...unmatchedOf(
+        'id' in request ? [] : request.ids,
+        targets.map(({ job }) => job.jobId),
+      ),
     },
-    async act(request, approval) {
-      const { actor, reason, limit = Infinity, storedBy } = readRequest('approval', approval)
-      throwRefusal(await refusalOf())
-      const { targets, signalFor, notes } = await prepare(request, false, storedBy)
-      const actionId = uuidV7()
+    async perform({ approval, signal, report }) {
+      // A workflow may wait for the same signal again by now.
+      const done = new Set(terms.isBegun ? await context.work.changedBy(terms.actionId) : [])
       let [count, full] = [0, 0]
-      for (const target of targets) {
-        if (count === limit) break
-        const subject = subjectOf(
-          'id' in request ? { signal: request.signal, step: target.wait.name } : request,
+      for (const target of targets.filter(({ job }) => !done.has(job.jobId))) {
+        if (count >= terms.left) break
+        signal?.throwIfAborted()
+        const { job, wait, work } = target
+        const id = uuidV5(liteBusNamespace, JSON.stringify(['operator', wait.name || name, wait.startedAt]))
+        const value = (await keyOf(target))?.encrypt('step', text) ?? text
+        const subject = subjectOf('id' in request ? { signal: name, step: wait.name } : request)
+        const outcome = await work.signal(
+          { ...job, id, name, value, limits, keepIfFailed },
+          { ...approval, subject },
         )
-        const outcome = await target.work.signal(await signalFor(target), {
-          actor,
-          reason,
-          subject,
-          actionId,
-        })
         if (outcome === 'full' && 'id' in request)
           throw new InvalidOperationError(
             'expected to store the signal, found that the job has too many: cancel it, and send a new one. Nothing was changed',
           )
-        count += Number(outcome === 'sent')
         full += Number(outcome === 'full')
+        report({ count: (count += Number(outcome === 'sent')) })
       }
-      return { count, notes: [...notes, ...noteOnOmitted(full, 'they have too many signals')] }
+      return { omitted: noteOnCount('tooManySignals', full) }
     },
   }
 }
 
 async function onlyTarget(context: Context, request: SignalRequest): Promise<Targets> {
-  const targets = (await inEachStore(context, (one) => findWait(one, request))).flatMap((one) => one ?? [])
-  if (targets.length === 1) return { targets, notes: [] }
+  const found = await inEachStore(context, (one) => findWait(one, request))
+  const targets = found.filter((one) => typeof one === 'object')
+  if (targets.length === 1) return { targets, omitted: [] }
+  const none = found.includes('refuseSignals')
+    ? 'that it is cancelled, and refuses all signals until it is redriven'
+    : found.includes('deadLettersWait')
+      ? `a dead letter: to let it keep the signal for its redrive, ${context.words.choices.keepIfFailed}`
+      : 'none: its steps show what it waits for'
   throw new InvalidOperationError(
-    `expected one job ${request.id} that waits for the signal ${request.signal}, found ${targets.length > 1 ? 'several: select a partition' : 'none: litebus show lists what it waits for. For a dead letter, pass keepIfFailed (--keep-if-failed)'}`,
+    `expected one job ${request.id} that waits for the signal ${request.signal}, found ${targets.length > 1 ? 'several: select a partition' : none}`,
   )
 }
 
@@ -163,22 +164,24 @@ async function selectedTargets(
       throw new InvalidOperationError(
         `expected at most ${String(maxJobs)} messages for a signal, found ${String(jobs.length)}: select a step or a shorter period`,
       )
-    const targets: Target[] = []
+    const results: (Target | Omission)[] = []
     for (const id of jobs) {
       const target = await findWait(store, { id, signal, keepIfFailed })
       // A row that has moved or was rerun leads to another, which the selection may not have.
-      if (target?.job.jobId === id) targets.push(target)
+      results.push(typeof target === 'string' || target.job.jobId === id ? target : 'notWaiting')
     }
-    return { ...selected, targets, others: jobs.length - targets.length }
+    return { ...selected, results }
   })
+  const results = found.flatMap((one) => one.results)
+  const omissions = Map.groupBy(
+    results.filter((one) => typeof one === 'string'),
+    (code) => code,
+  )
   return {
-    targets: found.flatMap(({ targets }) => targets),
-    notes: [
-      ...noteOnOmitted(
-        found.reduce((sum, { others }) => sum + others, 0),
-        `they do not wait for ${signal}${keepIfFailed === true ? '' : '. For dead letters, pass keepIfFailed (--keep-if-failed)'}`,
-      ),
-      ...describeUnselected(found),
+    targets: results.filter((one) => typeof one === 'object'),
+    omitted: [
+      ...[...omissions].flatMap(([code, { length }]) => noteOnCount(code, length, { signal })),
+      ...noteOnUnselected(found),
     ],
   }
 }
@@ -186,17 +189,19 @@ async function selectedTargets(
 async function findWait(
   { storage: { inbox }, work }: StoreContext,
   { id, signal, step, keepIfFailed }: Omit<SignalRequest, 'body'>,
-): Promise<Target | undefined> {
+): Promise<Target | Omission> {
   const [job] = (await readJobs(inbox.jobs, [id.toLowerCase()])).values()
-  const isDead = keepIfFailed === true && job?.state === 'parked'
-  if (job === undefined || !(isDead || isUnfinished(job))) return undefined
+  const isDead = job?.state === 'parked'
+  if (isDead && job.failure?.code === cancelledByOperator.code) return 'refuseSignals'
+  if (isDead && keepIfFailed !== true) return 'deadLettersWait'
+  if (job === undefined || !(isDead || isUnfinished(job))) return 'notWaiting'
   const wait =
     (await inbox.steps.read(job.id)).find(
       ({ name, endedAt, signals }) =>
         endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
     ) ?? (isDead && !step ? { name: '', startedAt: job.failure?.at.getTime() } : undefined)
   const message = wait && (await inbox.get(job.id))?.message
-  if (wait === undefined || message === undefined) return undefined
+  if (wait === undefined || message === undefined) return 'notWaiting'
   return {
     job: { jobId: message.id, jobName: message.contractName, tenantId: message.tenantId },
     isEncrypted: isEncrypted(message.body),
@@ -206,35 +211,25 @@ async function findWait(
   }
 }
 
-function describeTargets(targets: readonly Target[], signal: string): string[] {
-  const dead = targets.filter(({ isDead }) => isDead).map(({ job }) => job.jobName)
-  return [
-    ...noteOnSteps(
-      `Steps that receive ${signal}`,
-      targets.filter(({ isDead }) => !isDead).map(({ wait }) => wait),
-      'Their workflows continue. This cannot be undone.',
-    ),
-    ...(dead.length === 0
-      ? []
-      : [`Dead letters that keep ${signal} for a redrive: ${tally(dead)}. This cannot be undone.`]),
-  ]
-}
-
 /** The value of a signal, as a workflow reads it. */
 async function encode(
+  { words }: Context,
   request: Omit<SignalRequest, 'id'>,
   known: readonly MessageContract<unknown>[],
-): Promise<{ readonly text: string; readonly warnings: readonly string[] }> {
+): Promise<{ readonly text: string; readonly notes: readonly Note[] }> {
   const { signal: name, version = Math.max(0, ...known.map((one) => one.version)) } = request
   if (version === 0)
     throw new ArgumentError(
-      `expected the version of ${name}, found none: pass version (--signal-version), or its contract in contracts (--contracts)`,
+      `expected the version of ${name}, found none: name it${optionIn(words, 'signalVersion')}, or give this tool its contract${optionIn(words, 'contracts')}`,
     )
   const body: unknown = typeof request.body === 'string' ? Buffer.from(request.body) : request.body
   if (!(body instanceof Uint8Array) || body.byteLength > maxBodyBytes)
     throw new ArgumentError(
       `expected body to be text or bytes, at most ${String(maxBodyBytes)} bytes long, found something else`,
     )
-  const { body: checked, warnings } = await checkPayload(known, { name, version }, body)
-  return { text: JSON.stringify({ name, version, body: Buffer.from(checked).toString('base64') }), warnings }
+  const { body: checked, notes } = await checkPayload(known, { name, version }, body)
+  return {
+    text: JSON.stringify({ name, version, body: Buffer.from(checked).toString('base64') }),
+    notes: [...notes, ...(known.length > 0 ? [] : [note('signalUnchecked', { signal: name })])],
+  }
 }

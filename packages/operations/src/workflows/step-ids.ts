@@ -1,7 +1,7 @@
 /* A `stepId` is not stored. It derives from the message, the name of its handler, and the repairs that the job has had. */
 import type { MessageSummary, ServiceInstance, StepRecord } from '@litebus/core/adapter'
 import { identityOfStep } from '@litebus/core/internal'
-import { isDenial } from '../families/notes.ts'
+import { isDenial } from '../families/denial.ts'
 import type { Context } from '../options.ts'
 import type { ExplainedMessage } from '../service-types.ts'
 import type { MessageDetails, StepSummary } from '../types.ts'

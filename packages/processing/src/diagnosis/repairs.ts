@@ -1,4 +1,4 @@
-/* Decides which repair the CLI and the console suggest for a dead letter, and explains it. */
+/* Decides which repair is advisable for a dead letter, and explains it. */
 import type { MessageSummary } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 
@@ -35,5 +35,5 @@ export function describeSetAside(message: MessageSummary): string {
   if (message.outcome === 'failedAfterCancel') return describeDeadLetter(message)
   return repairOf(message) === 'none'
     ? 'An operator has cancelled it. It blocks nothing, and is kept until it is purged.'
-    : 'An operator has set it aside, it was reported to a saga, or its key only keeps runs from overlapping. It blocks nothing, and can be redriven or purged.'
+    : 'It is a dead letter that blocks nothing, since its ordering key has gone on without it. It can be redriven or purged.'
 }

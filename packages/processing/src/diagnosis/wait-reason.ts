@@ -39,6 +39,8 @@ export interface WaitReason {
   readonly waitsFor?: MessageSummary
   /** For `noHandler`: whether the group handles another version of the contract, and so cannot be unsubscribed. */
   readonly handlesOtherVersion?: boolean
+  /** For `setAside`: set if an operator has skipped the dead letter. A redrive then takes it only by its id. */
+  readonly isSkipped?: true
   /** For `noKey`, the missing key. */
   readonly encryptionKey?: string
   /** For `running`, the instance. The times are known once it has reported them, within 15 seconds. */
@@ -81,7 +83,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     return {
       code: 'blocked',
       text: 'It waits for a child job that an operator has cancelled.',
-      remedy: `Decide whether the child ${item.setAsideChild.id} is still wanted, as "Restart a hung child" in the manual explains. If you purge it, the workflow continues without its result.`,
+      remedy: `Decide whether the child ${item.setAsideChild.id} is still wanted, as "Restart a hung child" in the manual explains. If it is, redrive it. If you purge it, the workflow continues without its result.`,
       waitsFor: item.setAsideChild,
     }
   // Such a message is hardly ever due, since each turn ends with another delay.

@@ -192,6 +192,8 @@ export const storageMembers: Members<{
       erase: true,
       actions: true,
       wholeActions: true,
+      effectsOf: true,
+      changedBy: true,
       keyUses: true,
       versionUses: true,
       originalBody: true,

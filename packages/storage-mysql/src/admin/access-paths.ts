@@ -8,6 +8,7 @@ import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals
 import type { Tables } from '../sql/names.ts'
 import { integer, text, type Read } from '../sql/rows.ts'
 import { joined } from '../database/selection-sql.ts'
+import { keyNamesOfAllTenants } from '../append/slots.ts'
 
 /** One range of an index. It may have more rows than are wanted. */
 export interface Path {
@@ -54,9 +55,9 @@ export class Paths {
 
   /** Paths that together have every row of a selection. */
   async of(selection: RowSelection): Promise<readonly Path[]> {
-    const { ids, sourceIds, orderingKeys, states, tenants, groups, contracts, outcome, step } = selection
-    if (ids !== undefined) return [this.ofIds(ids)]
-    if (sourceIds !== undefined) return this.ofSources(sourceIds)
+    const { orderingKeys, states, tenants, groups, contracts, outcome, step } = selection
+    const byId = this.byAnyId(selection)
+    if (byId !== undefined) return byId
     const hasSuccesses = states?.includes('succeeded') ?? true
     const ofKeys = orderingKeys && this.named('ordering_key', orderingKeys)
     if (ofKeys !== undefined && (hasSuccesses || (await this.#hasShortHistory(ofKeys)))) return [ofKeys]
@@ -78,6 +79,26 @@ export class Paths {
       ...wanted,
       this.inLines(`line = ${literal(Line.stripped)} AND NOT ${isAmong('grp', groups, literal)}`),
     ]
+  }
+
+  /** The paths of a selection that names an id or an idempotency key. */
+  byAnyId({
+    ids,
+    sourceIds,
+    correlationId,
+    causationId,
+    idempotencyKeys,
+  }: RowSelection): readonly Path[] | undefined {
+    if (ids !== undefined) return [this.ofIds(ids)]
+    if (sourceIds !== undefined) return this.ofSources(sourceIds)
+    if (correlationId !== undefined) return [this.named('correlation', [correlationId])]
+    if (causationId !== undefined) return [this.named('causation', [causationId])]
+    const { key, message, queue, side } = this.#t
+    return idempotencyKeys?.map(keyNamesOfAllTenants).map(([first, last]) => ({
+      from: `${key} k FORCE INDEX (PRIMARY) STRAIGHT_JOIN ${message} m FORCE INDEX (PRIMARY) USING (id)
+        STRAIGHT_JOIN ${queue} q FORCE INDEX (id) USING (id) LEFT JOIN ${side} s USING (seq)`,
+      where: `k.name BETWEEN ${binary(first)} AND ${binary(last)}`,
+    }))
   }
 
   all(): Path {

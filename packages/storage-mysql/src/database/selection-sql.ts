@@ -1,6 +1,12 @@
 /* An operator's filter as SQL, on the tables `queue` (as `q`), `message` and `side`. */
 import type { MessageOutcome, MessageState } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup, isUuid, type RowSelection } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  defaultGroup,
+  isLookup,
+  isUuid,
+  type RowSelection,
+} from '@litebus/core/internal'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
@@ -45,9 +51,10 @@ export function joined({ queue, message, side }: Tables, index?: string): string
  * The FROM clause for a selection in a single statement. The optimizer would read a whole table in the order of its primary
  * key, to avoid sorting the few rows among it that have not succeeded.
  */
-export function sourceOf(t: Tables, { ids, orderingKeys, states }: RowSelection): string {
+export function sourceOf(t: Tables, selection: RowSelection): string {
+  const { ids, states } = selection
   if (ids !== undefined) return joined(t, 'id')
-  return joined(t, orderingKeys === undefined && states?.includes('succeeded') === false ? 'line' : undefined)
+  return joined(t, !isLookup(selection) && states?.includes('succeeded') === false ? 'line' : undefined)
 }
 
 /** Whether a JSON document that this storage has written contains a piece. No string value can, since its quotes are escaped. */
@@ -92,6 +99,7 @@ function typedLiteral(text: string): string {
 export function conditionOf(selection: RowSelection): string {
   const { ids, sourceIds, states, contracts, tenants, groups, orderingKeys, failureCode, step, outcome } =
     selection
+  const { correlationId, causationId, idempotencyKeys, parked, unchangedSince } = selection
   const isNamed = (column: string, texts: readonly string[]): string =>
     isAmong(column, texts, (one) => binary(nameOf(one)))
   return allOf([
@@ -104,6 +112,13 @@ export function conditionOf(selection: RowSelection): string {
     tenants && isAmong('tenant', tenants, literal),
     groups && isAmong(groupName, groups, typedLiteral),
     orderingKeys && isNamed('ordering_key', orderingKeys),
+    correlationId !== undefined && isNamed('correlation', [correlationId]),
+    causationId !== undefined && isNamed('causation', [causationId]),
+    idempotencyKeys && `(${['FALSE', ...idempotencyKeys.map(hasIdempotencyKey)].join(' OR ')})`,
+    parked &&
+      `NOT (${isDead} AND failure_code ${parked === 'failed' ? '=' : '<>'} ${literal(cancelledByOperator.code)})`,
+    within('created_at', undefined, unchangedSince),
+    within(`IF(${isDone} OR ${isDead}, COALESCE(ended_at, 0), 0)`, undefined, unchangedSince),
     failureCode !== undefined &&
       `${isAmong('line', linesOf.parked, literal)} AND ${isDead} AND failure_code = ${literal(failureCode)}`,
     step !== undefined && `NOT ${isDone} AND ${hasJson('job', `"current":{"name":${JSON.stringify(step)},`)}`,
@@ -112,6 +127,12 @@ export function conditionOf(selection: RowSelection): string {
     within(`IF(${isDone}, ended_at, NULL)`, selection.handledFrom, selection.handledBefore),
     within('created_at', selection.createdFrom, selection.createdBefore),
   ])
+}
+
+/** A header can have the same name as the field. */
+function hasIdempotencyKey(key: string): string {
+  const stored = `CAST(JSON_UNQUOTE(JSON_EXTRACT(CONVERT(metadata USING utf8mb4), '$.idempotencyKey')) AS BINARY)`
+  return `IF(${hasJson('metadata', `"idempotencyKey":${JSON.stringify(key)}`)}, ${stored} = ${typedLiteral(key)}, FALSE)`
 }
 
 function within(time: string, from: Date | undefined, before: Date | undefined): string {

@@ -1,6 +1,13 @@
 /* The audit of what operators have changed. A batch is a row of the table `action`, with its messages in `subject`. */
-import type { ActionRecord, ErasureSelection, Listed, TracedErasure, WorkStore } from '@litebus/core/adapter'
-import { controlRetentionMs } from '@litebus/core/internal'
+import type {
+  ActionRecord,
+  Effects,
+  ErasureSelection,
+  Listed,
+  TracedErasure,
+  WorkStore,
+} from '@litebus/core/adapter'
+import { controlRetentionMs, effectsOfBatches } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'
@@ -18,7 +25,7 @@ import {
   now,
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { dateOf, integer, nameOrNull, parsed, text, uuid, type Row } from '../sql/rows.ts'
+import { dateOf, integer, nameOrNull, parsed, text, uuid, type Read, type Row } from '../sql/rows.ts'
 
 /** The most messages that the record of a whole action names. */
 const listedIds = 1000
@@ -70,21 +77,43 @@ export async function pruneActions(context: Context): Promise<boolean> {
   return old.length === limit
 }
 
-export function createActionLists(context: Context): Pick<WorkStore, 'actions' | 'wholeActions'> {
+/** What the batches that meet a condition have done together. */
+export async function readEffects(read: Read, t: Tables, condition: string): Promise<Effects | undefined> {
+  const rows = await read(`SELECT count, doc FROM ${t.action} WHERE ${condition}`)
+  return effectsOfBatches(
+    rows.map(({ count, doc }) => ({ ...(parsed(doc) as ActionRecord), count: integer(count) })),
+  )
+}
+
+export function createActionLists(
+  context: Context,
+): Pick<WorkStore, 'actions' | 'wholeActions' | 'effectsOf' | 'changedBy'> {
   const { action, subject } = context.t
   const read = operatorsReader(context)
   const batches = (conditions: readonly (string | undefined)[], limit: number): Promise<readonly Row[]> =>
     read(`SELECT * FROM ${action} a WHERE ${allOf(conditions)} ORDER BY n DESC LIMIT ${literal(limit)}`)
-  const listedOf = (row: Row, subjects: readonly Row[], count?: number): Listed<ActionRecord> => ({
+  const listedOf = (
+    row: Row,
+    subjects: readonly Row[],
+    whole?: Pick<ActionRecord, 'count' | 'effects'>,
+  ): Listed<ActionRecord> => ({
     item: {
       ...(parsed(row.doc) as ActionRecord),
       at: dateOf(integer(row.at)),
       messageIds: subjects.map(({ id }) => uuid(id)),
-      ...(count !== undefined && { count }),
+      ...whole,
     },
     position: [text(row.n)],
   })
+  const isOf = (actionId: string): string => `action_id = ${binary(nameOf(actionId))}`
   return {
+    effectsOf: (actionId) => readEffects(read, context.t, isOf(actionId)),
+    changedBy: async (actionId) =>
+      (
+        await read(
+          `SELECT id FROM ${action} JOIN ${subject} USING (n) WHERE ${isOf(actionId)} AND position >= 0`,
+        )
+      ).map(({ id }) => uuid(id)),
     async actions(id, { limit, after }) {
       const isOfMessage = id && `n IN (SELECT n FROM ${subject} WHERE id = ${binary(id)} AND position >= 0)`
       const rows = await batches([isOfMessage, beyond('n', '<', after)], limit)
@@ -104,7 +133,8 @@ export function createActionLists(context: Context): Pick<WorkStore, 'actions' |
         const [sum] = await read(`SELECT SUM(count) AS count FROM ${action} WHERE ${isOwn}`)
         const subjects = await read(`SELECT id FROM ${action} JOIN ${subject} USING (n)
           WHERE ${isOwn} AND position >= 0 ORDER BY n, position LIMIT ${literal(listedIds)}`)
-        listed.push(listedOf(row, subjects, integer(sum?.count)))
+        const effects = (await readEffects(read, context.t, isOwn)) ?? {}
+        listed.push(listedOf(row, subjects, { count: integer(sum?.count), effects }))
       }
       return listed
     },

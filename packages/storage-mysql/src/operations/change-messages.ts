@@ -1,12 +1,6 @@
 /* Runs, cancels, skips, purges and corrects the messages that an operator selects. */
-import type { ActionNote, ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
-import {
-  auditedAction,
-  auditedIds,
-  filterOfChange,
-  isNewestFirst,
-  selectionOfWork,
-} from '@litebus/core/internal'
+import type { ActionNote, MessageChange, WorkStore } from '@litebus/core/adapter'
+import { auditOfChange, isNewestFirst, selectedIn, selectionOfChange } from '@litebus/core/internal'
 import { requeue } from '../admin/change-messages.ts'
 import { forget } from '../admin/forget.ts'
 import { firstMessages, operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
@@ -18,9 +12,9 @@ import { Unit } from '../database/unit.ts'
 import { cancelChildren, rewriteStep, setAside, stepsOf, storeCancellation } from '../jobs/families.ts'
 import { homeOf } from '../database/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, binary, deleteFrom, inChunks, isAmong, literal, micros, now } from '../sql/literals.ts'
+import { binary, deleteFrom, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'
-import { audit } from './actions.ts'
+import { audit, readEffects } from './actions.ts'
 
 const isWaiting = `state = ${literal(State.waiting)}`
 
@@ -35,10 +29,7 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
 
 /** The rows to which a change applies. */
 export function scanOfChange(change: MessageChange): Scan & { readonly where: string } {
-  const { action, storedBy } = change
-  // The caller has whole milliseconds.
-  const isOld = storedBy && `created_at < ${literal(micros(storedBy.getTime() + 1))}`
-  return { selection: selectionOfWork(filterOfChange(change)), where: allOf([appliesTo[action], isOld]) }
+  return { selection: selectionOfChange(change), where: appliesTo[change.action] }
 }
 
 export async function countChanged(context: Context, change: MessageChange): Promise<number> {
@@ -82,9 +73,9 @@ export async function changeMessages(
   context: Context,
   change: MessageChange,
   note: ActionNote,
-  { limit, after }: ListRange,
+  { limit, after, total }: Parameters<WorkStore['changeMessages']>[2],
 ): ReturnType<WorkStore['changeMessages']> {
-  const { t, axis } = context
+  const { t } = context
   const scan = {
     ...scanOfChange(change),
     isNewestFirst: isNewestFirst(change),
@@ -93,28 +84,29 @@ export async function changeMessages(
   const seqs = (await firstMessages(context, scan, limit)).map(({ row }) => row.seq)
   const next = seqs.length < limit ? undefined : ([String(seqs.at(-1))] as const)
   return operate(context, async (unit) => {
+    const room =
+      total === undefined || note.actionId === undefined
+        ? limit
+        : total - (await lockAction(unit, note.actionId))
+    if (room <= 0) return { ids: [] }
     const locked = await lockTidied(unit, seqs)
     // The rows may have changed before they were locked.
     const found = await unit.read(`SELECT seq FROM ${joined(t, 'PRIMARY')}
       WHERE ${isAmong('seq', seqs, literal)} AND ${conditionOf(scan.selection)} AND ${scan.where}`)
     const isSelected = new Set(found.map(({ seq }) => integer(seq)))
-    const rows = await apply(
-      unit,
-      change,
-      locked.filter(({ seq }) => isSelected.has(seq)),
-    )
+    const rows = await apply(unit, change, locked.filter(({ seq }) => isSelected.has(seq)).slice(0, room))
     await unit.applyRules()
     const ids = rows.toSorted((a, b) => a.seq - b.seq).map(({ id }) => id)
-    if (ids.length > 0)
-      audit(unit.own, t, {
-        ...note,
-        action: auditedAction(change),
-        axis,
-        messageIds: auditedIds(change, ids),
-      })
     const cleaningUp = change.action === 'cancel' ? rows.filter(cleansUp).map(({ id }) => id) : []
+    if (ids.length > 0) audit(unit.own, t, { ...note, ...auditOfChange(change, { ids, cleaningUp }) })
     return { ids, next, ...(cleaningUp.length > 0 && { cleaningUp }) }
   })
+}
+
+/** Makes the batches of an action take turns, by the mutex of an ordering key with its id. Returns how many selected messages they have changed. */
+async function lockAction(unit: Unit, actionId: string): Promise<number> {
+  await unit.lockLanes([nameOf(actionId)], 'NOWAIT')
+  return selectedIn(await readEffects(unit.read, unit.t, `action_id = ${binary(nameOf(actionId))}`))
 }
 
 /** Returns the rows that it has changed. */

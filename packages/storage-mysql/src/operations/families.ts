@@ -1,7 +1,7 @@
 /* Lets operators see and change parents and their child jobs together. */
 import { isDeepStrictEqual } from 'node:util'
 import type { ActionNote, FamilyMember, FamilyStore, Rewind, StepRecord } from '@litebus/core/adapter'
-import { isAbortedStep, isUuid, onCancelOf } from '@litebus/core/internal'
+import { isAbortedStep, isUuid, onCancelOf, effectsOfRewind } from '@litebus/core/internal'
 import { requeue } from '../admin/change-messages.ts'
 import { firstMessages, operatorsReader } from '../admin/seen-messages.ts'
 import { hasJson } from '../database/selection-sql.ts'
@@ -158,7 +158,14 @@ async function rewind(unit: Unit, source: QueueRow, change: Rewind, note: Action
   for (const one of await unit.lockIds(requeued)) if (isDeadLetter(one)) await requeue(unit, one)
   const messageIds = [...requeued, ...cancelled]
   if (messageIds.length > 0)
-    audit(unit.own, unit.t, { ...note, action: 'runNow', rerunId: rerun.rerunId, axis: 'inbox', messageIds })
+    audit(unit.own, unit.t, {
+      ...note,
+      action: 'runNow',
+      rerunId: rerun.rerunId,
+      axis: 'inbox',
+      messageIds,
+      effects: effectsOfRewind(change, messageIds),
+    })
   return true
 }
 

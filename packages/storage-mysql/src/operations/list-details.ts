@@ -44,11 +44,10 @@ export function createListDetails(
 /** Ranges of indexes that together have each selected row once, as the clauses from `FROM` on. */
 function rangesOf(context: Context, selection: RowSelection, isRetrying: boolean): string[] {
   const { t } = context
-  const { ids, orderingKeys, states = [], outcome, groups, from, before } = selection
+  const { orderingKeys, states = [], outcome, groups, from, before } = selection
   const paths = new Paths(t, operatorsReader(context))
-  const named =
-    ids === undefined ? orderingKeys && paths.named('ordering_key', orderingKeys) : paths.ofIds(ids)
-  if (named !== undefined) return [`${named.from} WHERE ${named.where}`]
+  const named = paths.byAnyId(selection) ?? (orderingKeys && [paths.named('ordering_key', orderingKeys)])
+  if (named !== undefined) return named.map((path) => `${path.from} WHERE ${path.where}`)
   // The table of messages has the bodies, so reading it costs far more than the queue.
   const by = (index: string): string =>
     (groups ?? from ?? before) === undefined

@@ -1,5 +1,5 @@
 import type { ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
-import { filterOfChange, isNewestFirst, selectionOfWork } from '@litebus/core/internal'
+import { isNewestFirst, selectionOfChange } from '@litebus/core/internal'
 import { cancelAsOperator, rowsOfLane } from '../schema/current/function-parts.ts'
 import { cleansUp, skipsCleanupSetting, storeCancellations } from '../schema/current/lifetime-parts.ts'
 import { wakeUp } from '../schema/current/line.ts'
@@ -22,10 +22,8 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
 
 /** The messages to which a change applies. */
 export function changedRows(names: AxisNames, change: MessageChange): ReturnType<typeof selectionSql> {
-  const sql = selectionSql(names, selectionOfWork(filterOfChange(change)))
-  const storedBy =
-    change.storedBy && `and m.created_at <= ${sql.bind(change.storedBy.toISOString(), 'timestamptz')}`
-  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]} ${storedBy ?? ''}` }
+  const sql = selectionSql(names, selectionOfChange(change))
+  return { ...sql, rows: `${sql.rows} and ${appliesTo[change.action]}` }
 }
 
 /**

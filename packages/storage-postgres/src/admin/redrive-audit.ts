@@ -44,8 +44,8 @@ export function createRedriveAudit(
         textArray(records.map((record) => read(record) ?? null))
       await database.run(
         doing,
-        `insert into ${redrive} (at, ${columns.join(', ')})
-        select * from unnest($1::timestamptz[], ${columns.map((_, index) => `$${String(index + 2)}::text[]`).join(', ')})`,
+        `insert into ${redrive} (at, ${columns.join(', ')}, is_relative)
+        select * from unnest($1::timestamptz[], ${columns.map((_, index) => `$${String(index + 2)}::text[]`).join(', ')}, $${String(columns.length + 2)}::text::boolean[])`,
         [
           valuesOf(({ at }) => at.toISOString()),
           valuesOf(({ redriveId }) => redriveId),
@@ -58,6 +58,7 @@ export function createRedriveAudit(
           valuesOf(({ target }) => target),
           valuesOf(({ approver }) => approver),
           valuesOf(({ reason }) => reason),
+          valuesOf(({ isRelative }) => isRelative && 'true'),
         ],
       )
     },
@@ -84,7 +85,7 @@ export function createRedriveAudit(
       let after = '0'
       for (;;) {
         const rows = await readPage(
-          `select r.id::text, (date_part('epoch', at) * 1000)::bigint::text, ${columns.join(', ')} from ${redrive} r
+          `select r.id::text, (date_part('epoch', at) * 1000)::bigint::text, ${columns.join(', ')}, is_relative::text from ${redrive} r
           where ${conditions.join(' and ')} and r.id > $${String(values.length + 1)}::bigint
           order by r.id limit ${String(pageSize)}`,
           [...values, after],
@@ -126,7 +127,19 @@ export function createRedriveAudit(
 }
 
 function recordOf([, at, ...texts]: Row): RedriveRecord {
-  const [redriveId, place, letterId, messageId, groupId, step, outcome, target, approver, reason] = texts
+  const [
+    redriveId,
+    place,
+    letterId,
+    messageId,
+    groupId,
+    step,
+    outcome,
+    target,
+    approver,
+    reason,
+    isRelative,
+  ] = texts
   return {
     at: new Date(Number(at)),
     redriveId: String(redriveId),
@@ -139,5 +152,6 @@ function recordOf([, at, ...texts]: Row): RedriveRecord {
     reason: String(reason),
     ...(outcome == null ? {} : { outcome }),
     ...(target == null ? {} : { target }),
+    ...(isRelative === 'true' && { isRelative: true }),
   }
 }

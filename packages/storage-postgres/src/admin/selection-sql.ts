@@ -12,6 +12,7 @@ import { needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import { lastError } from './error-text-sql.ts'
+import { rowsWithKeys, tenantsWithKeys } from './idempotency-keys.ts'
 
 /** Whether a queue row is leased. With `now()`, the clock is not read for each row. */
 export const isHeld = 'coalesce(q.lease_expires_at > now(), false)'
@@ -103,7 +104,8 @@ export function joinsOf(axis: AxisNames, first: Alias = 'm'): string {
 /** Translates a selection. If its states have one table, it starts from that narrow table. */
 export function selectionSql(axis: AxisNames, selection: RowSelection): SelectionSql {
   const { ids, sourceIds, contracts, tenants, groups, orderingKeys, causes, errors } = selection
-  const { failureCode, encryptionKey, createdFrom, createdBefore } = selection
+  const { failureCode, encryptionKey, createdFrom, createdBefore, parked, idempotencyKeys, unchangedSince } =
+    selection
   const wanted = selection.states?.map((state) => states[state])
   const [only = 'm', other] = new Set(wanted?.map(([table]) => table))
   const first = other === undefined ? only : 'm'
@@ -123,7 +125,9 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
     return `${column} = ${texts.length === 1 ? bind(texts[0], 'text') : `any (${bind(texts, 'text[]')})`}`
   }
   const hasOwnId = (texts: readonly string[]): string =>
-    `m.id = any (${bind(texts.filter(isUuid), 'uuid[]')})`
+    `m.id = ${anyUuid(bind(texts.filter(isUuid), 'uuid[]'))}`
+  const mayBeIn = (table: Alias): boolean => wanted?.some(([one]) => one === table) ?? true
+  const since = unchangedSince && bind(unchangedSince.toISOString(), 'timestamptz')
   const hasGroup = (names: readonly string[]): string =>
     among(columns.group, names.filter((name) => name !== '').map(storedGroup))
   const within = (time: string, from?: Date, before?: Date): (string | undefined)[] => {
@@ -142,6 +146,19 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
         ...sourceIds.map((id) => hasId('m', 'sourceId', id, (text) => bind(text, 'text'))),
         `${hasOwnId(sourceIds)} and not ${hasAnyId('m', 'sourceId')}`,
       ]),
+    ...(['correlationId', 'causationId'] as const).map((field) => {
+      const id = selection[field]
+      return id !== undefined && hasId('m', field, id, (text) => bind(text, 'text'))
+    }),
+    idempotencyKeys &&
+      `m.seq = any (array(${rowsWithKeys(axis, tenantsWithKeys(axis), `unnest(${bind(idempotencyKeys.filter(isStorableText), 'text[]')})`)}))`,
+    parked &&
+      mayBeIn('x') &&
+      `(x.code ${parked === 'failed' ? '<>' : '='} ${literal(cancelledByOperator.code)}${first === 'x' ? '' : ' or x.seq is null'})`,
+    since && `m.created_at < ${since}`,
+    ...(['x', 'd'] as const).map(
+      (table) => since && mayBeIn(table) && `(${table}.ended_at >= ${since}) is not true`,
+    ),
     contracts && among(columns.contract, contracts),
     tenants && among(columns.tenant, tenants),
     groups && hasGroup(groups),
@@ -181,6 +198,11 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
     values,
     bind,
   }
+}
+
+/** The right side of a comparison with a list of ids. If the planner saw its length, it would walk the whole index for some hundreds. */
+export function anyUuid(list: string): string {
+  return `any (array(select unnest(${list})))`
 }
 
 /** Joins alternatives. */

@@ -1,6 +1,6 @@
 import type { ServiceChange, WorkStore } from '@litebus/core/adapter'
-import { auditedAction, auditedIds } from '@litebus/core/internal'
-import { audit } from '../admin/action-log.ts'
+import { auditOfChange, selectedIn } from '@litebus/core/internal'
+import { audit, readEffects } from '../admin/action-log.ts'
 import { changedRows, changeMessages } from '../admin/change-messages.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
@@ -22,16 +22,16 @@ export function createActions(
         'filter' in change ? changedRows(names[change.axis], change) : serviceSql(names, change)
       return Number((await read(`select count(*)::text ${rows}`, values))[0]?.[0])
     },
-    changeMessages: (change, note, range) =>
+    changeMessages: (change, note, { limit: most, after, total }) =>
       write(async (run) => {
-        const result = await changeMessages(run, names[change.axis], change, range)
-        if (result.ids.length > 0)
-          await audit(run, names, {
-            ...change,
-            ...note,
-            action: auditedAction(change),
-            messageIds: auditedIds(change, result.ids),
-          })
+        let limit = most
+        if (total !== undefined && note.actionId !== undefined) {
+          await run('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [note.actionId])
+          limit = Math.min(most, total - selectedIn(await readEffects(run, names, note.actionId)))
+        }
+        if (limit <= 0) return { ids: [] }
+        const result = await changeMessages(run, names[change.axis], change, { limit, after })
+        if (result.ids.length > 0) await audit(run, names, { ...note, ...auditOfChange(change, result) })
         return result
       }),
     changeService: (change, note) =>

@@ -1,5 +1,5 @@
 import type { CurrentStep, WorkCount, WorkFilter, WorkItem, WorkStore, Timing } from '@litebus/core/adapter'
-import { isStorableText, keyParked, defaultGroup, selectionOfWork } from '@litebus/core/internal'
+import { isLookup, isStorableText, keyParked, defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import {
   currentStepOf,
   isBacklog,
@@ -168,11 +168,10 @@ export function createBrowsing(
 }
 
 /** The condition for the kinds `k` that can have the rows of a filter. Undefined if their index is not the best way to them. */
-function wantedKinds(
-  { group, contract, ids, orderingKey, tenant }: WorkFilter,
-  bind: SelectionSql['bind'],
-): string | undefined {
-  if ((group ?? contract) === undefined || (ids ?? orderingKey ?? tenant) !== undefined) return undefined
+function wantedKinds(filter: WorkFilter, bind: SelectionSql['bind']): string | undefined {
+  const { group, contract, tenant } = filter
+  if ((group ?? contract) === undefined || tenant !== undefined || isLookup(selectionOfWork(filter)))
+    return undefined
   if (!isStorableText(`${group ?? ''}${contract ?? ''}`)) return 'false'
   return [
     ...(group === undefined ? [] : [`k.group_name = ${bind(storedGroup(group), 'text')}`]),

@@ -1,6 +1,6 @@
 import type { FamilyMember, StepOutline } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
-import { isHeld, joinsOf } from '../admin/selection-sql.ts'
+import { anyUuid, isHeld, joinsOf } from '../admin/selection-sql.ts'
 import { onCancelOf } from '../schema/current/lifetime-parts.ts'
 import { isListedStep, stepFields, stepValue, unreceivedSignals } from '../schema/current/step-rows.ts'
 import { literal, type Names } from '../sql/names.ts'
@@ -21,7 +21,7 @@ export async function readMembers(run: Run, names: Names, ids: readonly string[]
       'unreadSignals', case when q.seq is not null then (select array_agg(distinct g.signals[1]) ${unreceivedSignals(names, 'm.id')}) end,
       'runningStep', case when ${isHeld} and m.step_activity = 'running' then m.step_name end,
       'hasCancellation', (select s.lifetime -> 'cancelledAt' from ${step} s where s.id = m.id and s.name = '') is not null))::text
-    from ${joinsOf(inbox)} where m.id = any ($1::uuid[]) order by m.seq`,
+    from ${joinsOf(inbox)} where m.id = ${anyUuid('$1::uuid[]')} order by m.seq`,
     [ids],
   )
   const withSteps = rows.flatMap(([id]) => id ?? [])

@@ -1,6 +1,6 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
 import type { Axis, WorkStore } from '@litebus/core/adapter'
-import { isUuid, selectionOfWork } from '@litebus/core/internal'
+import { isLookup, isUuid, selectionOfWork } from '@litebus/core/internal'
 import { currentStepOf, isHeld, selectionSql, tablesOf } from '../admin/selection-sql.ts'
 import { lineOrder } from '../schema/current/line.ts'
 import type { Names } from '../sql/names.ts'
@@ -15,7 +15,7 @@ export function createListDetails(read: Run, names: Names): Pick<WorkStore, 'cou
   return {
     async countAmong(axis, { activity, ...filter }, maxRows) {
       const selection = selectionOfWork(filter)
-      const isIndexed = (filter.ids ?? filter.orderingKey) !== undefined
+      const isIndexed = isLookup(selection)
       const isRetrying = `q.seq is not null and not ${isHeld} and ${currentStepOf(names[axis], 'm.step_activity')} = 'retry'`
       const total = { count: 0, isExact: true }
       for (const states of isIndexed ? [selection.states] : tablesOf(selection.states)) {

@@ -14,6 +14,7 @@ import { hasId } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { readOutcomes } from './outcomes.ts'
+import { rowsWithKeys, tenantsWithKeys } from '../admin/idempotency-keys.ts'
 
 /** The columns that {@link listedOf} reads. */
 export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`
@@ -100,24 +101,6 @@ async function searchedTenants(read: Run, names: Names, { text, by }: Search): P
   if (searches.length === 0) return undefined
   const rows = await read(`select distinct tenant from (${searches.join(' union all ')}) found`, values)
   return rows.length === 0 ? undefined : [...new Set(['', ...rows.map(([tenant]) => String(tenant))])]
-}
-
-/** All tenants that have an idempotency key. The query steps through the index of those keys from one tenant to the next. */
-function tenantsWithKeys({ message }: AxisNames): string {
-  const firstTenant = (condition: string): string => `(select k.tenant from ${message} k
-    where k.idempotency_key is not null and ${condition} order by k.tenant limit 1)`
-  return `(with recursive t as (${firstTenant('true')} union all select n.tenant from t, lateral ${firstTenant('k.tenant > t.tenant')} n)
-    select tenant from t)`
-}
-
-/**
- * The sequences of the messages with one of some idempotency keys. The unique index on those keys begins with the tenant, so
- * the keys are looked up in each of `tenants`. That is why all tenants are searched only on request, or for a text that
- * matches nothing else.
- */
-function rowsWithKeys({ message }: AxisNames, tenants: string, keys: string): string {
-  return `(select f.seq from ${tenants} t(tenant), ${keys} u(key),
-      lateral (select k.seq from ${message} k where k.tenant = t.tenant and k.idempotency_key = u.key offset 0) f)`
 }
 
 /** The earliest dead letter of a waiting message's key, or else its earliest unfinished predecessor. */

@@ -1,6 +1,6 @@
 import type { MessageSummary } from '@litebus/core/adapter'
 import { hasSqlState, outcomeOf } from '@litebus/core/internal'
-import { hasCancellation, joinsOf } from '../admin/selection-sql.ts'
+import { anyUuid, hasCancellation, joinsOf } from '../admin/selection-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 
@@ -18,7 +18,7 @@ export async function readOutcomes(
   const ids = messages.filter(({ endedAt }) => endedAt !== undefined).map(({ id }) => id)
   const readFacts = (cancellation: string): ReturnType<Run> =>
     read(
-      `select m.id::text, d.is_cancelled::text, (${cancellation})::text from ${joinsOf(axis)} where m.id = any ($1::uuid[])`,
+      `select m.id::text, d.is_cancelled::text, (${cancellation})::text from ${joinsOf(axis)} where m.id = ${anyUuid('$1::uuid[]')}`,
       [ids],
     )
   const rows =

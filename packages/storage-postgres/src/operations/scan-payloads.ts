@@ -1,5 +1,5 @@
 import type { WorkStore } from '@litebus/core/adapter'
-import { selectionOfWork } from '@litebus/core/internal'
+import { isLookup, selectionOfWork } from '@litebus/core/internal'
 import { selectionSql } from '../admin/selection-sql.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -20,7 +20,7 @@ export function createPayloadScan(read: Run, names: Names): WorkStore['scanPaylo
       return []
     const { joins, condition, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
     const [beyond, direction] = filter.state === 'succeeded' ? ['<', 'desc'] : ['>', 'asc']
-    const isIndexed = (filter.ids ?? filter.orderingKey) !== undefined
+    const isIndexed = isLookup(selectionOfWork(filter))
     const start =
       after === undefined
         ? []

@@ -1,21 +1,4 @@
-/* What the plans of all changes have in common. */
-import { InvalidOperationError } from '@litebus/core'
-import type { ActionPlan } from './actions/types.ts'
-
-/** The notes of a plan together with its refusal, if it has one. */
-export function withRefusal(
-  notes: readonly string[],
-  refusal: string | undefined,
-): Pick<ActionPlan, 'notes' | 'refusal'> {
-  return refusal === undefined
-    ? { notes }
-    : { refusal, notes: [...notes, `It would be refused: ${refusal}.`] }
-}
-
-/** @throws InvalidOperationError if there is a refusal. */
-export function throwRefusal(refusal: string | undefined): void {
-  if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
-}
+import type { ActionPlan } from './types.ts'
 
 /** Names the ids of a request that are not among those of its plan. */
 export function unmatchedOf(
@@ -32,7 +15,7 @@ export async function matchingIds(
   ids: readonly string[],
   countAmong: (ids: readonly string[]) => Promise<number>,
 ): Promise<readonly string[]> {
-  const count = await countAmong(ids)
+  const count = ids.length === 0 ? 0 : await countAmong(ids)
   if (count === 0) return []
   if (count >= ids.length) return ids
   const half = Math.ceil(ids.length / 2)

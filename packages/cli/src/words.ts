@@ -1,0 +1,56 @@
+import { describeNote, type ActionPlan, type Note, type Words } from '@litebus/operations'
+import { apiWords } from '@litebus/operations/internal'
+
+/** How the CLI names choices and options in the sentences of the operations API. */
+export const cliWords: Words = {
+  choices: {
+    again: 'pass --again',
+    overtaken: 'pass --overtaken',
+    noCleanup: 'pass --no-cleanup',
+    keepIfFailed: 'pass --keep-if-failed',
+    delayed: 'pass --why delayed',
+    stepRetry: 'pass --why step-retry',
+    alone: 'pass --alone',
+    moreRedrives: 'raise --max-redrives',
+    sendNothing: 'pass --send-nothing',
+    toAll: 'pass --all',
+    asTyped: 'pass --as-typed',
+  },
+  options: {
+    fromStep: '--from-step',
+    keepSteps: '--keep-step',
+    renew: '--renew',
+    sends: '--send CONTRACT',
+    group: '--handler-group',
+    to: '--to',
+    newestOnly: '--newest-only',
+    contractVersion: '--contract-version',
+    signalVersion: '--signal-version',
+    contracts: '--contracts',
+    bus: '--bus MODULE, the module that exports the bus',
+    encryption: '--encryption MODULE',
+    application: '--application',
+    storage: '--storage MODULE',
+  },
+  time: apiWords.time,
+}
+
+/** A note in the words of the CLI. */
+export function said(note: Note): string {
+  return describeNote(note, cliWords)
+}
+
+/** The line of a dry run about its refusal. */
+export function describeRefusal(refusal: Note): string {
+  return `It would be refused: ${said(refusal).replace(/\.?$/u, '.')}`
+}
+
+/** A plan or a result for `--json`, with its notes and its refusal as sentences. */
+export function inSentences<T extends Pick<ActionPlan, 'notes' | 'omitted' | 'refusal'>>({
+  notes,
+  omitted,
+  refusal,
+  ...others
+}: T): object {
+  return { ...others, notes: [...notes, ...omitted].map(said), ...(refusal && { refusal: said(refusal) }) }
+}

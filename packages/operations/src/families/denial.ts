@@ -1,0 +1,14 @@
+import { hasCondition } from '@litebus/processing/internal'
+import { note, type Note } from '../notes/note.ts'
+import type { Context } from '../options.ts'
+
+/** A role may be allowed to change messages, but not to read their steps. */
+export function isDenial({ storage }: Context, error: unknown): boolean {
+  return hasCondition(storage.inbox, error, 'denied')
+}
+
+/** The note for such a role. Any other error is thrown. */
+export function noteOnDenial(context: Context, error: unknown): Note[] {
+  if (!isDenial(context, error)) throw error
+  return [note('stepsDenied')]
+}

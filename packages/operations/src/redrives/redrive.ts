@@ -1,0 +1,130 @@
+/* The action `redrive`. It keeps the stages and the audit of `@litebus/redrive`, which reads its dead letters through the selection. */
+import type { Effects } from '@litebus/core/adapter'
+import { contractOfScope, defaultGroup, definedOptions, pauseOf, sumOfEffects } from '@litebus/core/internal'
+import { describePause } from '@litebus/processing/internal'
+import type { GroupReport, RedrivePace, RedrivePlan, RedriveRequest } from '@litebus/redrive'
+import { requestDefaults } from '@litebus/redrive/internal'
+import { requireSelection } from '../actions/changes.ts'
+import type { Draft, Terms } from '../actions/draft.ts'
+import type { RedriveSelection } from '../actions/types.ts'
+import { readRequest } from '../arguments.ts'
+import { withSelection } from '../audit.ts'
+import { note, noteOnCount, noteOnIds, type Note } from '../notes/note.ts'
+import type { Context } from '../options.ts'
+import { readUsers } from './guard.ts'
+import { openRedrive, type OpenRedrive } from './places.ts'
+
+const approvalMs = 3_600_000
+
+/** Drafts the redrive of a selection. */
+export async function draftRedrive(context: Context, given: RedriveSelection, terms: Terms): Promise<Draft> {
+  const { axis, alone, maxRedrives, stages, ratePerSecond, maxFailures, watchMs, ...fields } = readRequest(
+    'redrive',
+    given,
+  )
+  const { action, ...named } = fields as typeof fields & { readonly action: string }
+  requireSelection(action, named)
+  const { ids } = named
+  const selection = {
+    ...named,
+    state: named.state ?? (ids === undefined ? 'parked' : (['parked', 'cancelled'] as const)),
+  }
+  const tool = openRedrive(context, selection)
+  const plan = await tool.redrive.plan(
+    definedOptions<RedriveRequest>({
+      places: [axis],
+      // Only ids let a redrive take skipped dead letters.
+      messageIds: ids?.length === 0 ? undefined : ids,
+      before: new Date(terms.storedBy.getTime() + 1),
+      // With an id, a redrive continues where an earlier call has stopped.
+      redriveId: terms.isPreview ? undefined : terms.actionId,
+      maxCount: terms.left === Infinity ? undefined : Math.max(1, terms.left),
+      alone,
+      maxRedrives,
+    }),
+  )
+  const { count, revivedRelatives: relatives = 0, unmatchedIds } = plan
+  return {
+    effects: sumOfEffects([{ redriven: { selected: count, relatives } }]),
+    omitted: omissionsOf(plan, tool),
+    notes: [
+      ...(count > 0 ? [note('redrive')] : []),
+      ...(plan.cutOff.length > 0 ? [note('beyondLimit', { limit: requestDefaults.limit })] : []),
+      ...noteOnCount('overtakes', plan.overtakingCount ?? 0),
+      ...tool.notes,
+      ...(await noteOnPauses(context, plan)),
+    ],
+    details: { causes: plan.groups, ...(unmatchedIds && { unmatchedIds }) },
+    async perform({ approval: { actor: approver, reason }, signal, report }) {
+      if (terms.left <= 0) return {}
+      const causes = new Map<string, GroupReport>()
+      const options = {
+        ...definedOptions<RedrivePace & { signal?: AbortSignal }>({
+          stages,
+          ratePerSecond,
+          maxFailures,
+          watchMs,
+          signal,
+        }),
+        approval: { approver, reason, scope: [axis], expiresAt: new Date(context.clock.now() + approvalMs) },
+        onProgress(cause: GroupReport) {
+          const all = [...causes.set(cause.groupId, cause).values()]
+          report({ count: all.reduce((sum, { moved }) => sum + moved, 0), causes: all })
+        },
+      }
+      const { redrive } = openRedrive(context, selection, await readUsers(context))
+      return {
+        causes: (await redrive.execute(plan, withSelection(options, { ...plan, request: {} }, named))).groups,
+      }
+    },
+  }
+}
+
+function omissionsOf(
+  { refused, refusedCounts, skippedCount = 0, unmatchedIds = [] }: RedrivePlan,
+  { refusals }: OpenRedrive,
+): Note[] {
+  const ofParents = refused.flatMap(({ code, letter: { messageId: id } }) => {
+    const refusal = code === 'parent' ? refusals.get(id) : undefined
+    return refusal ? { id, refusal } : []
+  })
+  return [
+    ...noteOnCount('notDeadLetters', unmatchedIds.length),
+    ...noteOnCount('skipped', skippedCount),
+    ...noteOnCount('redrivenOften', refusedCounts.redrivenOften ?? 0),
+    ...noteOnCount('failedAgain', refusedCounts.failedAgain ?? 0),
+    ...[...Map.groupBy(ofParents, ({ refusal }) => JSON.stringify(refusal)).values()].flatMap((alike) =>
+      alike.slice(0, 1).flatMap(({ refusal }) =>
+        noteOnIds(
+          refusal.code,
+          alike.map(({ id }) => id),
+          refusal.values,
+        ),
+      ),
+    ),
+    ...noteOnCount('relativesRefuse', (refusedCounts.parent ?? 0) - ofParents.length),
+  ]
+}
+
+/** What the audit records of a redrive; undefined if it has moved nothing. */
+export async function readRedriven({ audit }: Context, redriveId: string): Promise<Effects | undefined> {
+  const redriven = { selected: 0, relatives: 0 }
+  for await (const { step, target, isRelative, place } of audit.read({ redriveId }))
+    if (step === 'settled' && target === place) redriven[isRelative ? 'relatives' : 'selected'] += 1
+  return redriven.selected + redriven.relatives === 0 ? undefined : { redriven }
+}
+
+/** Names the pauses that will hold the messages of a redrive. */
+export async function noteOnPauses({ control }: Context, { groups, request }: RedrivePlan): Promise<Note[]> {
+  const inInbox = groups.filter(({ place }) => place === 'inbox')
+  if (request.forPurge === true || inInbox.length === 0) return []
+  // A role that was created for an earlier schema may redrive, but cannot read the pauses.
+  const pauses = await control.pauses().catch(() => [])
+  const applying = new Set(
+    inInbox.flatMap(
+      ({ handlerGroup = defaultGroup, contract }) =>
+        pauseOf(pauses, handlerGroup) ?? pauses.filter(({ group }) => contractOfScope(group) === contract),
+    ),
+  )
+  return [...applying].map((pause) => note('willWait', { pause: describePause(pause) }))
+}
