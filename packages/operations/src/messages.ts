@@ -104,9 +104,9 @@ export async function explainMessage(
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const situation = await readSituation(context)
-  const isSkipped = (await skippedAmong(context, axis, [current])).has(id)
-  const { reason } = await explain(current, situation, { isSkipped })
   const steps = await readStepRecords(context, axis, id)
+  const isSkipped = (await skippedAmong(context, axis, [current])).has(id)
+  const { reason } = await explain(current, situation, { isSkipped, steps })
   const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
   const failure = isOfWorkflow ? explainFinalFailure(steps, current.message, reason) : {}
   // After a wait has timed out, a redrive helps if the failure had another cause.

@@ -1,5 +1,5 @@
 import type { Axis, WorkCount, WorkItem } from '@litebus/core/adapter'
-import { pauseOf, contractOfScope } from '@litebus/core/internal'
+import { pauseOf, contractOfScope, type StepRecord } from '@litebus/core/internal'
 import {
   actionsFor,
   canHandle,
@@ -24,9 +24,9 @@ import type { Page, PageRequest } from './types.ts'
 export async function explain(
   item: WorkItem,
   situation: Situation,
-  { isSkipped = false }: { readonly isSkipped?: boolean } = {},
+  { isSkipped = false, steps }: { readonly isSkipped?: boolean; readonly steps?: readonly StepRecord[] } = {},
 ): Promise<ExplainedMessage> {
-  const found = await reasonOf(item, situation)
+  const found = await reasonOf(item, situation, steps)
   const reason = isSkipped && found ? { ...found, isSkipped, text: skippedText } : found
   return {
     message: item.message,

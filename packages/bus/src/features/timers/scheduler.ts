@@ -8,6 +8,7 @@ import {
   createLogThrottle,
   inFreshContext,
   withTimeoutOr,
+  type EndedElsewhere,
 } from '@litebus/core/adapter'
 import { copyForGroup, createKeyedQueue } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
@@ -67,7 +68,7 @@ export function createScheduler<TTransaction>(
   plan: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   logger: Logger,
-  { ingresses, withholds }: Receiving,
+  { ingresses, withholds, elsewhere }: Receiving & { readonly elsewhere?: EndedElsewhere },
 ): Scheduler | undefined {
   const { options, storage, local } = plan
   const { clock, transport } = options
@@ -89,8 +90,17 @@ export function createScheduler<TTransaction>(
           copyForGroup(message, group, subscriptions.lineageOf(message.contractName, group)),
         )
   }
+  const onMerge = ({ contractName, group }: NewMessage): void => {
+    const count = throttle(JSON.stringify(['merged', contractName, group]))
+    if (count > 0)
+      logger.warn('ticks were omitted, because an earlier one has not started and stands for them', {
+        contractName,
+        group,
+        count,
+      })
+  }
   const tickers = schedules.map((schedule) =>
-    createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
+    createTicker(schedule, plan, { timers, subscriptions, rowsOf, onMerge, logger }),
   )
   const receiving = { ingresses, withholds, transport, pollMs, clock, logger }
   const timeouts = createHeldTimeouts(inbox.steps.workflows, receiving)
@@ -114,6 +124,7 @@ export function createScheduler<TTransaction>(
       isMerged: true,
       onlyJobs,
       onDeadLetter,
+      onMerge,
       tickOf,
     })
     return fired > 0 ? 0 : onlyJobs ? catchUpCheckMs : lockedMs
@@ -202,7 +213,9 @@ export function createScheduler<TTransaction>(
   }
   const run = async (): Promise<unknown> => !stopping.signal.aborted && (running = pass().catch(timersFailed))
   const prune = (): Promise<boolean> =>
-    timers.prune().catch((error: unknown) => report(error, { doing: 'prune timers' }).then(() => false))
+    timers
+      .prune(elsewhere)
+      .catch((error: unknown) => report(error, { doing: 'prune timers' }).then(() => false))
   const atStart = { after: started.promise, firstMs: 0 }
   const digests = schedules.map(scheduleDigest)
   return {
