@@ -14,6 +14,7 @@ const acting = [
   'replay',
   'resume-replay',
   'acknowledge',
+  'redrive',
   'runNow',
   'cancel',
   'skip',
@@ -45,19 +46,8 @@ describe('permissions', () => {
     [
       'a user without act',
       without('act'),
-      ['signal', 'signals', 'redrive', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
-      [
-        'redrive',
-        'signal',
-        'signals',
-        'stop',
-        'pause',
-        'resume',
-        'limits',
-        'reset-limits',
-        'stop-replay',
-        ...acting,
-      ],
+      ['signal', 'signals', 'rerun-step', 'pause', 'resume', 'limits', 'reset-limits', ...acting],
+      ['signal', 'signals', 'stop', 'pause', 'resume', 'limits', 'reset-limits', 'stop-replay', ...acting],
     ],
     [
       'a user without dataPermissions',
@@ -65,7 +55,12 @@ describe('permissions', () => {
       ['correct', ...purging],
       ['correct', ...purging],
     ],
-    ['a user without mayRerun', () => ({ ...operator, mayRerun: undefined }), ['rerun'], ['rerun']],
+    [
+      'a user without mayRerun',
+      () => ({ ...operator, mayRerun: undefined }),
+      ['rerun-step', 'rerun'],
+      ['rerun'],
+    ],
     [
       'a user without maySignal',
       () => ({ ...operator, maySignal: undefined }),

@@ -1,5 +1,5 @@
-import type { Axis, WorkCount, WorkItem } from '@litebus/core/adapter'
-import { pauseOf, contractOfScope, type StepRecord } from '@litebus/core/internal'
+import type { Axis, WorkCount, WorkItem, StepRecord } from '@litebus/core/adapter'
+import { pauseOf, contractOfScope } from '@litebus/core/internal'
 import {
   actionsFor,
   canHandle,

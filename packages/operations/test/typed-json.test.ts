@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { describeRounding } from '../src/typed-json/losses.ts'
+import { noteOnRounding } from '../src/typed-json/losses.ts'
 import { parsePayload } from '../src/sends/payload.ts'
+import { describeNote } from '../src/index.ts'
 
 const parse = (body: string | Uint8Array) => parsePayload(body, 4 * 1024 * 1024)
 
@@ -19,7 +20,7 @@ describe('a typed payload', () => {
     await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value, isSafe, 2)
-        expect(parse(text)).toEqual({ value: JSON.parse(text) as unknown, warning: undefined })
+        expect(parse(text)).toEqual({ value: JSON.parse(text) as unknown, notes: [] })
       }),
       { seed: 1, numRuns: 500 },
     )
@@ -28,18 +29,20 @@ describe('a typed payload', () => {
   it.each(['1234567890.123456789012', '1e-400', '0.10000000000000001'])(
     'gets a warning for the number %s',
     (number) => {
-      expect(parse(`{"a":"1.00000000000000000001",\n"b":${number}}`).warning).toContain('line 2, column 5')
+      expect(
+        parse(`{"a":"1.00000000000000000001",\n"b":${number}}`).notes.map((note) => describeNote(note)),
+      ).toEqual([expect.stringContaining('line 2, column 5')])
     },
   )
 
   it.each(['1.50', '1E2', '-0.0', '0.000001230', '1e21', '100.0'])('gets no warning for %s', (number) => {
-    expect(parse(number).warning).toBeUndefined()
+    expect(parse(number).notes).toEqual([])
   })
 
   it('with an integer that would be rounded cannot be sent, and gets a warning elsewhere', () => {
     expect(() => parse('9007199254740993')).toThrow('write it as a string')
     expect(() => parse('9007199254740993.0')).toThrow('write it as a string')
-    expect(describeRounding('9007199254740993')).toContain('rounded')
+    expect(noteOnRounding('9007199254740993')).toBeDefined()
   })
 
   it('is read in UTF-8 with a byte order mark, and refused in any other encoding', () => {

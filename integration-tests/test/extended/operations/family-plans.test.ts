@@ -15,6 +15,7 @@ import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { by, hour } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
+import { relativesOf } from '../../../support/operations/notes.ts'
 
 const ending = fc.constantFrom('succeeds', 'fails', 'waits')
 interface Tree {
@@ -108,14 +109,14 @@ async function perform(
     const plan = await stepReruns.preview(request)
     if (plan.refusal !== undefined) return { count: 0 }
     expect((await stepReruns.act(request, by)).count).toBe(plan.count)
-    return plan
+    return { count: plan.count, relatives: relativesOf(plan) }
   }
   const request =
     action === 'correct' ? { action, id: rows[0].id, body: `${rows[0].body} ` } : { action, ...selection }
   const plan = await operations.preview(request)
   if (plan.refusal !== undefined) return refused(operations.act(request, by))
   await operations.act(request, by)
-  return plan
+  return { count: plan.count, relatives: relativesOf(plan) }
 }
 
 async function refused(action: Promise<unknown>): Promise<{ count: number }> {

@@ -12,6 +12,7 @@ import { eventually } from '../../../support/services/eventually.ts'
 import { testDatabase, type DatabaseOfKind, type Statement } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 import { rerunsOf } from '../../../support/operations/one-action.ts'
+import { textOf } from '../../../support/operations/notes.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1 })
 const paid = defineContract<{ order: { id: number } }>({ name: 'paid', version: 1, stream: 'billing' })
@@ -134,7 +135,7 @@ test('the runbook for a faulty release repairs both services, holds up no order,
   expect(paused).toMatch(/^0: .*handling only/su)
   await order(4714)
   await expectOrders(wrong, wrong, wrong, wrong, '')
-  expect((await rerunsOf({ storage: billing.storage }).preview({ contract: 'paid' })).notes.join()).toContain(
+  expect(textOf(await rerunsOf({ storage: billing.storage }).preview({ contract: 'paid' }))).toContain(
     'has paused the contract paid',
   )
   await billing.stop()

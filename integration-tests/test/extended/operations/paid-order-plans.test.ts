@@ -83,7 +83,7 @@ describe('plans and refusals, which change no order', () => {
     expect(kept).not.toContain('charged again')
     expect(kept).toMatch(/keep their stepId.*"charge" \(1\).*After a refund, the order would go on unpaid/u)
     expect(await plan('--renew chrage --reason typo')).toMatch(
-      /^exit 2\n.*expected a repeated step "chrage"/su,
+      /^exit 2\n.*has a repeated step "chrage" to renew/su,
     )
     const { steps = [] } = (await shop.operations.message('inbox', shop.idOf('sleeping'))) ?? {}
     expect(steps.filter(({ attempts }) => attempts !== undefined)).toEqual([])

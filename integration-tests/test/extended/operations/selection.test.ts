@@ -155,7 +155,6 @@ it('the commands read ids and options alike, and name what would match', async (
   const { sourceId = id, id: own = '' } =
     (await service.storage.inbox.query({ states: ['parked'] })).records[0]?.message ?? {}
   for (const [line, text] of Object.entries({
-    'dead-letters list --group mail': 'has matches: --handler-group mail',
     'messages --handler-group mail': 'has matches: litebus messages --state dead-letter --handler-group mail',
     'purge --state dead-letter --tenant k --all': 'has matches: litebus messages --state dead-letter --key k',
     "erase --key 'k ' --dry-run": 'has matches: --key k',

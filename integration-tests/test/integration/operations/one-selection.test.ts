@@ -1,13 +1,19 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
-import { createOperations, type ActionResult, type MessageSelection } from '@litebus/operations'
+import {
+  createOperations,
+  RefusedActionError,
+  type ActionResult,
+  type MessageSelection,
+} from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
 import { rerunsOf, signalsOf } from '../../../support/operations/one-action.ts'
+import { sentencesOf } from '../../../support/operations/notes.ts'
 
 const hour = 3_600_000
 const order = defineJob<string>({ name: 'order', version: 1 })
@@ -98,20 +104,17 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
         }
         const listed = await bus.list(selection)
 
-        const { count, notes } = await act(bus, selection).catch((error: unknown) => {
-          if (!String(error).includes('no unfinished workflow in a purge')) throw error
+        const { count, omitted } = await act(bus, selection).catch((error: unknown) => {
+          if (!(error instanceof RefusedActionError)) throw error
           // A refusal leaves out everything.
-          return { count: 0, notes: [`${String(listed.length)} left out: refused`] as readonly string[] }
+          return { count: 0, omitted: [{ count: listed.length }] }
         })
 
         const audited = (await bus.operations.auditTrail()).items
         const changed = audited.flatMap((entry) => ('messageIds' in entry ? entry.messageIds : []))
-        const omitted = notes.reduce(
-          (sum, note) => sum + Number(/^(\d+) left out: /u.exec(note)?.[1] ?? 0),
-          0,
-        )
+        const unchanged = omitted.reduce((sum, note) => sum + (note.count ?? 0), 0)
         expect(listed).toEqual(expect.arrayContaining(changed))
-        expect([count, count + omitted]).toEqual([changed.length, listed.length])
+        expect([count, count + unchanged]).toEqual([changed.length, listed.length])
       }),
       { numRuns: runsOf(kind === 'memory' ? 400 : 15) },
     ),
@@ -138,7 +141,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
   it('names the finished steps that a cancellation leaves in place', async () => {
     await using bus = await open(kind)
     for (const fate of ['sleeps', 'retries']) await bus.deliver(order, fate)
-    expect((await bus.operations.preview({ action: 'cancel', contract: 'order' })).notes).toContainEqual(
+    expect(sentencesOf(await bus.operations.preview({ action: 'cancel', contract: 'order' }))).toContainEqual(
       expect.stringContaining('run no cleanup: "reserve" (2), "charge" (1).'),
     )
   })

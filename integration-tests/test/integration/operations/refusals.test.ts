@@ -58,7 +58,7 @@ it('redrives a skipped dead letter only on request, and names each id that selec
     ['--key', 'by hand'],
   ])
     expect((await cli('redrive', ...filter, '--dry-run')).out).toBe('Nothing would move.')
-  expect(await redrive('--group', String(cause?.groupId), '--contract', 'job', '--all')).toMatchObject({
+  expect(await redrive('--cause', String(cause?.groupId), '--contract', 'job', '--all')).toMatchObject({
     code: 0,
     err: expect.stringContaining('1 dead letters that an operator has skipped'),
   })
@@ -126,7 +126,7 @@ it('neither purges nor erases a workflow that has begun, until it has cleaned up
   for (const command of [['purge', id], erase])
     expect(await cli(...command, ...asOperator, ...yes())).toMatchObject({
       code: 2,
-      err: expect.stringContaining('cancel them first'),
+      err: expect.stringMatching(/cancel them first/iu),
     })
   await cli('cancel', id, ...yes())
   await reach(id, { outcome: 'cancelled' })

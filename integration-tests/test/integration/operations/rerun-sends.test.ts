@@ -14,6 +14,7 @@ import { encryption } from '../../../support/payloads/keys.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
+import { sentencesOf, textOf } from '../../../support/operations/notes.ts'
 
 type Bus = Awaited<ReturnType<typeof operatedBus>>
 const task = defineJob<number, unknown>({ name: 'task', version: 1 })
@@ -93,7 +94,7 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
         expect(ran.sort()).toEqual(selected.map(([n]) => n))
         expect(seen.sort()).toEqual(calls.filter(({ name }) => sends.includes(name)).map(({ text }) => text))
         expect(
-          (await bus.reruns.preview(request)).notes.filter((note) => note.includes('has withheld')),
+          sentencesOf(await bus.reruns.preview(request)).filter((note) => note.includes('has withheld')),
         ).toEqual(
           tally(calls.filter(({ name }) => !sends.includes(name))).map(
             ({ name, count }) => `An earlier rerun has withheld ${String(count)} of ${name}.`,

@@ -17,6 +17,7 @@ import { journalSaga, opened, work } from '../../../support/sagas/journal-saga.t
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
 import { rerunsOf } from '../../../support/operations/one-action.ts'
+import { textOf } from '../../../support/operations/notes.ts'
 
 const task = defineContract<unknown>({ name: 'task', version: 1 })
 const mail = defineContract<unknown>({ name: 'mail', version: 1 })
@@ -45,7 +46,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       options,
       reruns,
       operations: createOperations(options),
-      notes: async (request: RerunRequest) => (await reruns.preview(request)).notes.join('\n'),
+      notes: async (request: RerunRequest) => textOf(await reruns.preview(request)),
       /** What the handlers see in a rerun. */
       async rerun(request: RerunRequest, limit?: number) {
         seen.length = 0
@@ -263,7 +264,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       }))
       await bus.deliver(task, 1)
       await expect(bus.reruns.act({ group: 'a' }, by)).rejects.toThrow(
-        'expected a choice of what is sent again',
+        'Which follow-ups should be sent again?',
       )
       await expect(bus.rerun(tasks)).rejects.toThrow(
         'expected the messages of one handler group, found those of a, b',
@@ -392,7 +393,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       const cancel = { action: 'cancel', payload: { field: 'to', equals: 'secret' } } as const
       expect(await bus.operations.preview(cancel)).toMatchObject({
         count: 0,
-        notes: expect.arrayContaining([expect.stringContaining('encryption key: 2')]),
+        omitted: expect.arrayContaining([expect.objectContaining({ code: 'unreadablePayloads', count: 2 })]),
       })
       await expect(
         createOperations({ ...bus.options, encryption, hideErrorTexts: true }).preview(cancel),

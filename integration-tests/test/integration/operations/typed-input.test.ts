@@ -8,13 +8,14 @@ import { job } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { signalsOf } from '../../../support/operations/one-action.ts'
+import { textOf } from '../../../support/operations/notes.ts'
 
 const hour = 60 * minute
 const access = { principal: 'on-call', credentials: { application: ['app'] }, logger }
 
 describe('the plan of an extra run of a schedule', () => {
   const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) =>
-    (await operations.preview({ action: 'runSchedule', name: 'payout' })).notes.join('\n')
+    textOf(await operations.preview({ action: 'runSchedule', name: 'payout' }))
   const schedules = (cron: string) => [
     { name: 'payout', contract: job, cron, missed: 'all' as const, timeZone: 'UTC', message: () => 'payout' },
   ]
@@ -109,9 +110,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
       await expect(plan(Buffer.from('\uFEFF"Zoë"', 'utf16le'))).rejects.toThrow('save the file as UTF-8')
       await expect(plan('{"id":9007199254740993}')).rejects.toThrow('at message.id that it would round')
-      expect((await plan('[0.12345678901234567890]')).notes.join()).toContain(
-        'line 1, column 2 has more digits',
-      )
+      expect(textOf(await plan('[0.12345678901234567890]'))).toContain('The first is at line 1, column 2')
     }
     const body = Buffer.from('"Zoë"')
     await operations.act({ action: 'correct', id: behind, body }, by)

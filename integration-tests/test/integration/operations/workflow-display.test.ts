@@ -7,6 +7,7 @@ import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { signalsOf } from '../../../support/operations/one-action.ts'
+import { textOf } from '../../../support/operations/notes.ts'
 
 const hour = 3_600_000
 const order = defineJob<string, unknown>({ name: 'order', version: 1 })
@@ -59,7 +60,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await steps.counts('step', { state: 'parked' })).toEqual([{ name: 'failed', count: 1 }])
     expect(await steps.counts('step', { state: 'succeeded' })).toEqual([])
     expect((await bus.operations.messages({ axis: 'outbox', step: 'sleep' })).items).toEqual([])
-    expect((await bus.operations.preview({ action: 'runNow', step: 'sleep' })).notes.join()).toContain(
+    expect(textOf(await bus.operations.preview({ action: 'runNow', step: 'sleep' }))).toContain(
       'does not end a sleep',
     )
     expect(await bus.operations.act({ action: 'cancel', step: 'sleep' }, by)).toMatchObject({ count: 2 })

@@ -16,6 +16,7 @@ import {
 } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
+import { sentencesOf } from '../../../support/operations/notes.ts'
 
 /** Its cleanup takes an hour. With 1, it waits for another job of its kind. */
 const rental: Flow = async ({ run, sleep }, n) => {
@@ -36,10 +37,10 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     const { id } = sent
     const action = { action: 'cancel', ids: [id] } as const
     expect(await operations.preview(action)).toMatchObject({
-      cleaningUp: 1,
-      notes: [expect.stringContaining('--no-cleanup')],
+      effects: { cleaningUp: { selected: 1 } },
+      choices: [{ name: 'noCleanup', fields: { cleanup: false } }],
     })
-    expect(await service.act(action)).toMatchObject({ count: 1, cleaningUp: 1 })
+    expect(await service.act(action)).toMatchObject({ count: 1, effects: { cleaningUp: { selected: 1 } } })
     await bus.runUntilIdle()
     expect(await operations.message('inbox', id)).toMatchObject({
       isCleaningUp: true,
@@ -57,7 +58,10 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     const sent = await service.start(1)
     const { id } = sent
     const result = await service.act({ action: 'cancel', ids: [id], cleanup: false })
-    expect([result.cleaningUp, result.relatives, await service.unfinished()]).toEqual([undefined, 1, 0])
+    expect([result.effects, await service.unfinished()]).toEqual([
+      { cancelled: { selected: 1, relatives: 1 } },
+      0,
+    ])
     await service.redrive(parent.name)
     await service.bus.advance(12 * hour)
     expect(await sent.status()).toEqual(succeeded(undefined))
@@ -160,8 +164,8 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     await lifetime.open(lease, { terms: { revision: 2 }, accepted: { version: 1, value: '2' } })
     await inbox.steps.save(lease, step)
     await inbox.release([lease])
-    const { notes } = await service.act({ action: 'correct', id, body: '3' })
-    expect(notes).toContainEqual(expect.stringContaining('Finished steps that stay as they are: 1'))
+    const notes = sentencesOf(await service.act({ action: 'correct', id, body: '3' }))
+    expect(notes).toContainEqual(expect.stringContaining('Finished steps that stay as they are: "a" (1)'))
     expect(await lifetime.open(await leaseOne())).toMatchObject({
       revision: 2,
       isRepaired: true,

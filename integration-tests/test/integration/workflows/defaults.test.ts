@@ -56,10 +56,11 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
       await expect(kept.cancel()).rejects.toThrow(/onCancel: 'throw'.*onCancel: 'stop'/u)
       expect(await bus.storage.inbox.jobs.cancel(kept.id)).toBe(false)
       const plan = await operations.preview({ action: 'cancel', ids: [kept.id] })
-      expect([plan.cleaningUp, plan.notes]).toEqual([
-        undefined,
-        [expect.stringMatching(/^It would be refused/u)],
-      ])
+      expect([
+        plan.effects.cleaningUp,
+        plan.refusal !== undefined,
+        plan.choices.map(({ name }) => name),
+      ]).toEqual([undefined, true, ['noCleanup']])
       await expect(service.act({ action: 'cancel', ids: [kept.id] })).rejects.toThrow('--no-cleanup')
       await operations.act({ action: 'cancel', ids: [skipped.id], cleanup: false }, by)
       await bus.advance(2 * hour)

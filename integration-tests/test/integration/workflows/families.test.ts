@@ -77,7 +77,9 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
       operations,
       repair,
     } = service
-    expect(await act({ action: 'cancel', ids: [job.id] })).toMatchObject({ count: 1, relatives: 2 })
+    expect(await act({ action: 'cancel', ids: [job.id] })).toMatchObject({
+      effects: { cancelled: { selected: 1, relatives: 2 } },
+    })
     expect(await repair([job.id])).toMatchObject({ count: 1, relatives: 2 })
     expect(await job.status()).toEqual(succeeded('imported'))
     const { actions, redrives = [] } = (await operations.message('inbox', first)) ?? {}

@@ -16,6 +16,7 @@ import {
 } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
+import { sentencesOf } from '../../../support/operations/notes.ts'
 
 describe.each(storageKinds)('a repair in %s', (kind) => {
   async function start(flow: Flow, options: Options = {}) {
@@ -156,7 +157,7 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
       await service.bus.advance(2 * hour)
       expect([all.count, ran]).toEqual([0, ['reserve']])
       if (state === 'is pending') return
-      const { notes } = await stepReruns.preview({ ids: [job.id], fromStep: 'reserve' })
+      const notes = sentencesOf(await stepReruns.preview({ ids: [job.id], fromStep: 'reserve' }))
       expect(notes).toContainEqual(expect.stringContaining('whose cancellation is undone'))
       await stepReruns.act({ ids: [job.id], fromStep: 'reserve' }, by)
       await service.bus.advance(2 * hour)

@@ -17,6 +17,7 @@ import {
 import { until } from '../../../support/services/eventually.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
+import { sentencesOf, textOf } from '../../../support/operations/notes.ts'
 
 const approved = defineContract<string>({ name: 'approved', version: 1 })
 
@@ -100,20 +101,21 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     })
     const { rerun, job, operator } = service
     await (how === 'as a whole' ? service.rerunWhole() : rerun('reserve'))
-    expect((await rerun('chrage')).notes).toEqual([expect.stringContaining('no such step')])
+    expect(sentencesOf(await rerun('chrage'))).toEqual([expect.stringContaining('no such step')])
     const repair = { alone: true, renew: ['charge'], sends: [] }
     expect([await rerun('charge', repair), charges.size]).toEqual([expect.objectContaining({ count: 1 }), 2])
     expect(await operator.stepReruns.preview({ ids: [job.id], fromStep: 'charge', ...repair })).toMatchObject(
       {
         count: 0,
         unmatchedIds: [job.id],
-        notes: [expect.stringContaining(job.id)],
+        omitted: [{ sampleIds: [job.id] }],
       },
     )
-    expect(await rerun('reserve', { renew: ['reserve', 'charge'], sends: [] })).toMatchObject({
-      count: 0,
-      notes: [expect.stringContaining('Renew only the others')],
-    })
+    const refused = await rerun('reserve', { renew: ['reserve', 'charge'], sends: [] })
+    expect([refused.count, sentencesOf(refused)]).toEqual([
+      0,
+      [expect.stringContaining('Renew only the others')],
+    ])
   })
 
   it('is not undone by a later rerun that withholds the child', async () => {
@@ -124,7 +126,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
       await step('invoice', () => invoices.push('result' in quote && quote.result))
     })
     amount = 50
-    const { notes } = await service.rerun('quote', { sends: [child.name, 'misspelled'] })
+    const notes = sentencesOf(await service.rerun('quote', { sends: [child.name, 'misspelled'] }))
     expect(notes.filter((one) => one.includes('Check that name'))).toEqual([
       expect.stringContaining('misspelled'),
     ])
@@ -143,10 +145,10 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     })
     await sendSignal(service.bus, approved, '', { job: parent, id: service.job.id })
     await service.bus.advance(2 * hour)
-    expect((await service.rerun('tax', { keepSteps: ['deadline'] })).notes.join()).toContain('Keep both')
+    expect(textOf(await service.rerun('tax', { keepSteps: ['deadline'] }))).toContain('Keep both')
     await service.rerun('tax', { keepSteps: ['deadline', 'pay', 'returns'] })
     await service.bus.advance(2 * hour)
-    expect((await service.rerunWhole()).notes.join()).toContain('--from-step')
+    expect(textOf(await service.rerunWhole())).toContain('fromStep')
     await service.bus.advance(2 * hour)
     expect(new Set(ends)).toEqual(new Set(['paid']))
   })
@@ -179,7 +181,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     )
     isDown = false
     expect((await service.operator.redrive({})).notes.join()).toMatch(
-      /stay failed: "ship".*--from-step.*"tidy"/u,
+      /stay failed: "ship".*fromStep.*"tidy"/u,
     )
     await service.bus.runUntilIdle()
     expect(service.notes).toEqual([])
@@ -201,7 +203,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     await service.bus.runUntilIdle()
     const { notes, report } = await redriving
     expect(notes.join()).toMatch(new RegExp(`fail again.*parent \\(1\\), id ${service.job.id}`, 'u'))
-    expect(report.groups[0]?.stoppedBecause).toMatch(/^1 of 1 failed again: no redrive .*--from-step/u)
+    expect(report.groups[0]?.stoppedBecause).toMatch(/^1 of 1 failed again: no redrive .*from a step/u)
 
     catches = true
     await service.operator.redrive({})
@@ -236,10 +238,11 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     await using service = await start(async ({ step, run }) =>
       run('ship', child, await step('pick', () => n++), { key: 'one' }),
     )
-    await expect(service.rerun('pick')).rejects.toThrow(
-      'expected a choice for the child jobs of the step "ship"',
-    )
-    expect(await service.rerun('pick', { sends: ['child'] })).toMatchObject({ count: 1, relatives: 1 })
+    await expect(service.rerun('pick')).rejects.toThrow('Should the step "ship" run new child jobs?')
+    expect(await service.rerun('pick', { sends: ['child'] })).toMatchObject({
+      count: 1,
+      effects: { cancelled: { relatives: 1 } },
+    })
     expect([await service.job.status(), await service.unfinished()]).toMatchObject([
       succeeded({ result: 2 }),
       0,
@@ -281,10 +284,10 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     const { job, rerun, act, operations } = service
     expect((await rerun('rest', { handledBefore: new Date(0) })).count).toBe(0)
     await act({ action: 'cancel', ids: [job.id] })
-    expect((await rerun('rest', { contract: 'parent' })).notes).toEqual([
+    expect(sentencesOf(await rerun('rest', { contract: 'parent' }))).toEqual([
       expect.stringContaining('has cancelled'),
     ])
     await operations.erase({ ids: (await job.steps())[0]?.children ?? [], cancelUnfinished: true }, by)
-    expect((await rerun('rest')).notes).toEqual([expect.stringContaining('an erasure')])
+    expect(sentencesOf(await rerun('rest'))).toEqual([expect.stringContaining('an erasure')])
   })
 })

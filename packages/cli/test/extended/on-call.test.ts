@@ -79,7 +79,7 @@ it('counts and selects a cause that lies beyond the limit', async () => {
     '--json',
     '--limit',
     '1',
-    '--group',
+    '--cause',
     overview.groups[1]?.groupId ?? '',
   )
   expect([JSON.parse(out), err]).toMatchObject([[{ messageId }], expect.stringContaining('the first 1')])
@@ -239,7 +239,7 @@ it('selects a failure category of a newer version as UNKNOWN', async () => {
   await sql("update inbox_dead set category = 'NEWER' where seq = (select min(seq) from inbox_dead)")
   const { groups } = JSON.parse((await letters('groups', '--json')).out) as { groups: [{ groupId: string }] }
   expect(groups).toMatchObject([{ count: 2 }])
-  expect(JSON.parse((await letters('list', '--json', '--group', groups[0].groupId)).out)).toHaveLength(2)
+  expect(JSON.parse((await letters('list', '--json', '--cause', groups[0].groupId)).out)).toHaveLength(2)
 })
 
 it('audits which messages completed and which failed again', async () => {

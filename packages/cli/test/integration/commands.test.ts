@@ -117,7 +117,7 @@ describe('litebus', () => {
     expect((await litebus([...resume, '--confirm', '3'])).code).toBe(0)
   })
 
-  it('deletes by group, for scripts with the count as an option', async () => {
+  it('deletes by cause, for scripts with the count as an option', async () => {
     await using own = await openDatabase(databaseKind)
     await own.park(2, 'OLD')
     await own.park(1, 'NEW')
@@ -131,7 +131,7 @@ describe('litebus', () => {
       'purge',
       '--all',
       ...act,
-      '--group',
+      '--cause',
       group,
       '--confirm',
       '2',

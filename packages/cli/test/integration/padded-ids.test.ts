@@ -17,7 +17,7 @@ it('ignores the white space around an id in every command', async () => {
     ['payload', id],
     ['dead-letters', 'show', id],
     ['dead-letters', 'list', '--message', id],
-    ['dead-letters', 'list', '--group', cause],
+    ['dead-letters', 'list', '--cause', cause],
     ['dead-letters', 'groups', '--message', id],
     ['erase', '--dry-run', '--message', id],
     ['replay', '--dry-run', '--message', id],

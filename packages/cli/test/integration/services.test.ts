@@ -112,6 +112,6 @@ it('labels a group with its most frequent error, and selects by error text', asy
 })
 
 it('warns if a confirmed count meets no dead letter', async () => {
-  const { code, err } = await billing('redrive', '--all', ...act, '--group', 'a,b', '--confirm', '500')
+  const { code, err } = await billing('redrive', '--all', ...act, '--cause', 'a,b', '--confirm', '500')
   expect([code, err]).toEqual([0, expect.stringContaining('expected 500 dead letters')])
 })

@@ -47,9 +47,13 @@ export async function startRedrive(
   action: StartedRedrive['action'],
   approval: ActionApproval & Bounds,
 ): Promise<string> {
+  const { actionId } = approval
+  const url = selectionUrl('progress', readSelection(query), { 'action-id': actionId })
+  // Another replica may have stopped it for a reason, such as a message that failed again.
+  if (runs.get(actionId) === undefined && (await read(operations.effectsOf(actionId))) !== undefined)
+    return url
   const { refusal, causes = [] } = await read(operations.preview(action))
   if (refusal !== undefined) throw new HttpError(403, describeNote(refusal, consoleWords))
-  const url = selectionUrl('progress', readSelection(query), { 'action-id': approval.actionId })
   runs.start({ operations, action, approval, causes, url })
   return url
 }

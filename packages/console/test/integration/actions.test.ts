@@ -23,7 +23,8 @@ describe('an action', () => {
     expect((await post(url, { reason, count: '6' })).status).toBe(400)
     expect((await post(url, { count: '4' })).status).toBe(400)
     const { headers } = await post(url, { reason, count: '4' })
-    expect((await post(url, { reason, count: '4' })).status).toBe(409)
+    const repeated = await post(url, { reason, count: '4' })
+    expect(repeated.headers.get('location')).toBe(headers.get('location'))
     expect(await service.parked()).toBe(3)
     const audit = await text(headers.get('location') ?? '')
     expect(audit).toMatch(/Done: 4 messages deleted.*on-call incident/u)
@@ -35,8 +36,9 @@ describe('an action', () => {
     await using service = await startService(storageKind)
     const [id = ''] = await service.park(1, { orderingKey: 'k' })
     const { action, post, text } = openConsole({ storage: service.storage })
-    const url = await action(`?page=skip&id=${id}`)
-    expect([(await post(url, { reason })).status, (await post(url, { reason })).status]).toEqual([303, 409])
+    const plans = [await action(`?page=skip&id=${id}`), await action(`?page=skip&id=${id}`)] as const
+    expect((await post(plans[0], { reason })).status).toBe(303)
+    expect((await post(plans[1], { reason })).status).toBe(409)
     expect(await text(`?page=skip&id=${id}`)).toMatch(/applies only to dead letters that block(?!.*Reason)/u)
   })
 
@@ -155,9 +157,11 @@ it('links to every page within its service, and shows text as text on each', asy
     'signals',
     'saga',
     'progress',
+    'rerun-step',
     'reset-limits',
     'resume-replay',
     'acknowledge',
+    'runNow',
     'rerun',
     'endSaga',
     'unsubscribe',
@@ -171,7 +175,7 @@ it('keeps every filter of a list in its action', async () => {
   const { html, text, get, action, post } = openConsole({ storage: service.storage })
   const list = '?page=messages&why=deadLettered&error=CLOSED&from=2020-01-01T00:00'
   const preview = urlIn(await html(list), /href="(\?page=purge[^"]+)"/u)
-  expect(await text(preview)).toMatch(/2 messages would be deleted.*dead lettered.*CLOSED.*1 Jan 2020/u)
+  expect(await text(preview)).toMatch(/2 messages would be deleted.*CLOSED.*dead lettered.*1 Jan 2020/u)
   expect(await text(`${preview}&encryption-key=k1`)).toContain('0 messages')
   expect(await text('?page=messages&error=CLOSED')).toMatch(/This has matches.*Dead letter/u)
   for (const bad of ['from=2026-02-31T00:00', 'before=7', 'why=late', 'message=7'])

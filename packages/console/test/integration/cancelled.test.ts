@@ -45,7 +45,7 @@ describe.each(storageKinds)('cancelled jobs in %s', (kind) => {
       expect(await text(`?minutes=${minutes}`)).toMatch(/Dead letters 0 Cancelled, \d+ min 5 .* cancelled /u)
   })
 
-  it('have no button for a redrive, also where they block a key', async () => {
+  it('offer a redrive by their ids, and are left out by a redrive of all dead letters', async () => {
     await using service = await start()
     const { bus } = service
     const failing = await service.start(-1, { orderingKey: 'a' })
@@ -55,17 +55,13 @@ describe.each(storageKinds)('cancelled jobs in %s', (kind) => {
     const unstarted = await bus.send(parent, 1, { afterMs: hour })
     await service.act({ action: 'cancel', ids: [unstarted.id] })
 
-    const { html } = openConsole({ storage: bus.storage })
-    for (const page of [
-      ...[failing, behind, unstarted].map(({ id }) => `message&axis=inbox&id=${id}`),
-      'messages&state=parked',
-      'messages&outcome=cancelled',
-      'blocked-keys',
-    ]) {
-      const found = await html(`?page=${page}`)
-      expect(found).toContain(parent.name)
-      expect(found).not.toMatch(/page=redrive|value="redrive"|Rerun from a step/u)
-    }
-    expect((await html('?page=dead-letters')).match(/>Redrive…</gu)).toHaveLength(1)
+    const { html, text } = openConsole({ storage: bus.storage })
+    for (const { id } of [failing, unstarted])
+      expect(await html(`?page=message&axis=inbox&id=${id}`)).toMatch(
+        new RegExp(`page=redrive[^"]*id=${id}`, 'u'),
+      )
+    expect(await html(`?page=message&axis=inbox&id=${behind.id}`)).not.toMatch(/page=redrive[^"]*id=/u)
+    expect(await text('?page=redrive&state=parked')).not.toContain(unstarted.id)
+    expect(await text('?page=redrive&state=cancelled')).toContain('1 dead letter would be redriven')
   })
 })

@@ -25,7 +25,7 @@ it('changes, shows, audits and resets the limits of a group', async () => {
     [...(await html(form)).matchAll(/<input name="\w+" value="(\w+)"/gu)].map(([, value]) => value),
   ).toEqual(['3', 'none', '100', '60', '5'])
 
-  await post(form, { ...empty, concurrency: '4' })
+  await post(form, { ...empty, seconds: '60', concurrency: '4' })
   expect(await text('?page=groups')).toContain('Override 4 per instance on-call')
   await post('?page=reset-limits&group=default', { reason: 'over' })
   expect(await text('?page=groups')).not.toMatch(/Override|Reset limits/u)
@@ -41,6 +41,7 @@ it.each([
   { max: '5', seconds: '' },
   { max: '1.000', seconds: '1' },
   { max: '5', seconds: '3.600' },
+  { seconds: '60' },
   { burst: '5' },
   { concurrency: '2', reason: ' ' },
 ])('refuses %j', async (fields) => {

@@ -139,7 +139,7 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
       '&payload=card%3Dsecret': '4 dead letters',
       [`&id=${String(ids[0])}`]: '1 dead letter',
     }))
-      expect(await ops.text(await planOf(filters))).toContain(`${count} would be retried`)
+      expect(await ops.text(await planOf(filters))).toContain(`${count} would be redriven`)
 
     const plan = await planOf('&error=CLOSED&tenant=acme')
     expect(await ops.text(plan)).toMatch(/Tenant: +acme.*CLOSED.*in stages/su)
@@ -147,7 +147,7 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
     const { headers } = await ops.post(await ops.action(plan), { reason: 'fixed', count: '2' })
     await ops.shows(String(headers.get('location')), 'Finished: 2 of 2')
     expect(service.handled.toSorted()).toEqual(ids.toSorted())
-    expect(await ops.text(plan)).toContain('0 dead letters would be retried')
+    expect(await ops.text(plan)).toContain('0 dead letters would be redriven')
     expect(await openConsole({ storage: service.storage, ...as('view') }).text(parked)).not.toContain(
       'Redrive all',
     )

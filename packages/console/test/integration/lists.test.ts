@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
 import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
-import { reworded } from '../../src/ui/wording.ts'
 import { openConsole, startService, urlIn } from '../arrange.ts'
 
 const list = '?page=messages&state=parked'
@@ -68,25 +67,4 @@ describe('selected rows', () => {
     const authorize = () => ({ actor: 'viewer', permissions: ['view' as const] })
     expect(await openConsole({ storage: service.storage, authorize }).html(list)).not.toContain('Select ')
   })
-})
-
-it.each([
-  [
-    'To skip the cleanup and cancel them at once, pass cleanup: false (--no-cleanup).',
-    'To skip the cleanup and cancel them at once, choose “Cancel without cleanup”.',
-  ],
-  [
-    'Keep that step (--keep-step), or discard the signal (--renew).',
-    'Keep that step, or discard the signal.',
-  ],
-  ['Choose them with sends (--send CONTRACT or --send-nothing).', 'Choose them.'],
-  ['Rerun the workflow from that step (rerun --from-step).', 'Rerun the workflow from that step.'],
-  [
-    'Step "2030-01-31T09:00:00.000Z" ends 2030-01-31T09:00:00.123Z.',
-    'Step "2030-01-31T09:00:00.000Z" ends 31 Jan 2030, 09:00:00 UTC.',
-  ],
-  ['Its next tick is at 2030-01-31T09:00:00Z.', 'Its next tick is at 31 Jan 2030, 09:00:00 UTC.'],
-  ['Steps: "build (--release) ." (1).', 'Steps: "build (--release) ." (1).'],
-])('a plan words "%s" for the console', (note, shown) => {
-  expect(reworded(note)).toBe(shown)
 })

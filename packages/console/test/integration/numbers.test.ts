@@ -60,9 +60,11 @@ it('counts no cancelled message as a dead letter, in the tab, the list or a plan
   expect(await ops.text(letters)).toContain('2 rows')
   expect(await ops.text(`${letters}&by=contract`)).toContain('ship 2')
   expect(await ops.html('?slots=counts&contract=ship')).toMatch(/count Dead letter[^>]*>\W*2\b/u)
-  expect(await ops.text(await linkOf(letters, 'Redrive all'))).toContain('2 dead letters would be retried')
+  expect(await ops.text(await linkOf(letters, 'Redrive all'))).toContain('2 dead letters would be redriven')
   await bus.confirm(await linkOf(letters, 'Purge all'), 2)
-  expect((await bus.operations.messages({ state: 'parked' })).items).toMatchObject([{ message: { id } }])
+  expect((await bus.operations.messages({ state: ['parked', 'cancelled'] })).items).toMatchObject([
+    { message: { id } },
+  ])
 })
 
 it('counts a parent that is redriven with its child in the plan, the result and the audit', async () => {
@@ -74,7 +76,7 @@ it('counts a parent that is redriven with its child in the plan, the result and 
   bus.carrier.isDown = false
   const plan = await bus.linkOf(letters, 'Redrive all')
   expect(await ops.text(plan)).toContain(
-    '3 dead letters would be retried: 2 selected, and 1 parent or child job.',
+    '2 dead letters would be redriven. Parents and child jobs that are redriven too: 1.',
   )
   expect(await bus.confirm(plan, 2)).toBe('')
   const result = await bus.confirm(plan, 3)
@@ -82,21 +84,25 @@ it('counts a parent that is redriven with its child in the plan, the result and 
     async () => {
       await bus.runUntilIdle()
       expect(await ops.text(result)).toContain(
-        'Finished: 3 dead letters were retried, including 1 parent or child job',
+        'Finished: 2 of 2 messages succeeded. Parents and child jobs that were redriven too: 1.',
       )
     },
     { expectation: 'the result' },
   )
-  expect(await ops.text('?page=audit')).toContain('3 dead letters contracts [')
+  expect(await ops.text('?page=audit')).toMatch(/2 dead letters redriven.*too: 1.*contract \S+ship/u)
 })
 
 it('counts a child that is cancelled with its parent in the plan, the result and the audit', async () => {
   await using bus = await open()
   const { id } = await bus.deliver(checkout, 'later')
   const plan = `?page=cancel&id=${id}`
-  expect(await bus.ops.text(plan)).toContain('2 messages would be cancelled: 1 selected, and 1 child job.')
-  expect(await bus.ops.text(await bus.confirm(plan, 2))).toContain('Done: 2 messages cancelled.')
-  expect(await bus.ops.text('?page=audit')).toContain('2 inbox messages')
+  expect(await bus.ops.text(plan)).toContain(
+    '1 message would be cancelled. Child jobs that are cancelled too: 1.',
+  )
+  expect(await bus.ops.text(await bus.confirm(plan, 2))).toContain(
+    'Done: 1 message cancelled. Child jobs that are cancelled too: 1.',
+  )
+  expect(await bus.ops.text('?page=audit')).toMatch(/1 message cancelled.*too: 1/u)
 })
 
 it('leaves the time of success behind in other tabs, finds a correlation id, and begins a dead letter with its error', async () => {
@@ -110,7 +116,9 @@ it('leaves the time of success behind in other tabs, finds a correlation id, and
     'Unfinished',
   )
   expect(await ops.text(unfinished)).toContain('No message matches')
-  expect((await ops.get(`${letters}&find=order-31`)).headers.get('location')).toContain(`id=${id}`)
+  expect((await ops.get(`${letters}&find=order-31`)).headers.get('location')).toContain(
+    'correlation-id=order-31',
+  )
   expect(await ops.html(`?page=message&axis=inbox&id=${id}`)).toMatch(
     /class="notice bad"><strong>[^<]*<\/strong><p class="error"><code>DOWN<\/code> no lorry/u,
   )

@@ -39,7 +39,7 @@ describe('pages', () => {
     expect(text).toMatch(/The counts could not be read.*within 10 s.*Backlog/u)
   })
 
-  it.each(['search&q=+a%26b+', 'cause', 'messages&state=parked&no-tenant=on&group='])(
+  it.each(['search&q=+a%26b+', 'messages&state=parked&no-tenant=on&group='])(
     'divide the list %s without losing a row',
     async (page) => {
       await using service = await startService(storageKind)
@@ -80,7 +80,7 @@ describe('pages', () => {
     ['?page=purge&tenant=', 400],
     ['?page=purge&id=', 400],
     ['?page=runSchedule&name=none', 409],
-    ['?page=cause&before=never', 400],
+    ['?page=redrive&before=never', 400],
   ])('answer %s with %d', async (query, status) => {
     expect((await openConsole().get(query)).status).toBe(status)
   })

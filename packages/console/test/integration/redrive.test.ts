@@ -1,7 +1,4 @@
 import { describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core/internal'
-import { memoryAudit } from '@litebus/redrive'
-import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../../integration-tests/support/services/eventually.ts'
 import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole, startService, urlIn } from '../arrange.ts'
@@ -26,7 +23,7 @@ describe('a redrive', () => {
     service.fix()
     const progress = locationOf(await other.post(action, approval(3)))
     expect(await other.shows(progress, '3 of 3')).toMatch(/Incomplete.*still has 1 dead letter/u)
-    expect(await one.text(progress)).toMatch(/Requeued 3 Matching dead letters 1 .*on-call Reason reopened/u)
+    expect(await one.text(progress)).toMatch(/Redriven 3 Matching dead letters 1 .*on-call Reason reopened/u)
     expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
   })
 
@@ -38,7 +35,7 @@ describe('a redrive', () => {
     const progress = locationOf(twice[0])
     expect(await one.shows(progress, 'Incomplete: 0 of 3')).toContain('1 of 1 failed again')
     expect([twice[1], await other.post(action, approval(3))].map(locationOf)).toEqual([progress, progress])
-    expect(await other.text(progress)).toMatch(/Another instance.*Requeued 1 /u)
+    expect(await other.text(progress)).toMatch(/Another instance.*Redriven 1 /u)
   })
 
   it('handles each message once if two replicas get the approval at the same time', async () => {
@@ -52,7 +49,7 @@ describe('a redrive', () => {
         // The later replica runs the redrive too, unless it already finds the audit record of the earlier one.
         await eventually(
           async () => {
-            expect(await text(progress)).toMatch(/succeeded\.|Another instance.*Requeued 3 /u)
+            expect(await text(progress)).toMatch(/succeeded\.|Another instance.*Redriven 3 /u)
           },
           { expectation: 'the end of the redrive' },
         )
@@ -66,7 +63,7 @@ describe('a redrive', () => {
     )
   })
 
-  it('needs a reason, the count, and a plan that still holds', async () => {
+  it('needs a plan, a reason and the count, and says how many have gone meanwhile', async () => {
     await using service = await arrange(3)
     const { post, action, text } = service.one
     const url = await action(plan)
@@ -74,38 +71,15 @@ describe('a redrive', () => {
     expect((await post(url, approval(2))).status).toBe(400)
     expect((await post(plan, approval(3))).status).toBe(400)
     await service.storage.inbox.purge({ ids: service.ids.slice(0, 1), states: ['parked'] }, { limit: 1 })
-    expect((await post(url, approval(2))).status).toBe(409)
     expect(await text('?page=audit')).toContain('Nobody has')
-  })
-
-  it('is refused if dead letters beyond its limit have replaced planned ones', async () => {
-    const storage = { ...memoryStorage(), redriveAudit: memoryAudit() }
-    const { inbox } = storage
-    const { action, post, shows } = openConsole({ storage })
-    const ids = Array.from({ length: 10_001 }, () => uuidV7())
-    const park = async (limit: number) => {
-      const { envelopes } = await inbox.lease({ owner: 'w', limit, leaseMs: 600_000, maxAttempts: 9 })
-      await inbox.settle(
-        envelopes.map(({ lease }) => ({ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'CLOSED' })),
-      )
-    }
-    const body = Buffer.from('{}')
-    await inbox.append(ids.map((id) => ({ id, contractName: 'order', contractVersion: 1, body })))
-    await park(10_000)
-    await park(1)
-    // The plan then has the newest dead letter, so its time limit excludes none.
-    await inbox.requeue({ ids: ids.slice(0, 1), states: ['parked'] }, { limit: 1 })
-    await park(1)
-    await shows('', 'Dead letters 10,001 ')
-    const url = await action(plan)
-    await inbox.purge({ ids: ids.slice(5000, 5001), states: ['parked'] }, { limit: 1 })
-    expect((await post(url, approval(10_000))).status).toBe(409)
+    service.fix()
+    await service.one.shows(locationOf(await post(url, approval(3))), 'Incomplete: 2 of 3')
   })
 
   it("is refused to the application's user", async () => {
     await using service = await arrange(1)
     const { text, post } = openConsole(await service.asApplication())
-    expect(await text(plan)).toMatch(/may not redrive.*role (?:billing|root)/u)
+    expect(await text(plan)).toMatch(/for operators.*role (?:billing|root)/u)
     expect((await post(await service.one.action(plan), approval(1))).status).toBe(403)
   })
 
@@ -129,9 +103,9 @@ describe('a redrive', () => {
     const { one, other } = service
     await service.bus.stop()
     const progress = locationOf(await one.post(await one.action(plan), approval(3)))
-    await one.shows(progress, 'Requeued 1 ')
+    await one.shows(progress, 'Redriven 1 ')
     await one.close()
-    expect(await one.text(progress)).toMatch(/Incomplete.*shut down.*1 requeued message had no outcome/u)
+    expect(await one.text(progress)).toMatch(/Incomplete.*shut down.*1 redriven message had no outcome/u)
     expect((await one.post(await other.action(plan), approval(2))).status).toBe(503)
     expect(await service.parked()).toBe(2)
   })

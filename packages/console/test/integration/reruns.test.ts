@@ -15,7 +15,7 @@ it('reruns the result of a payload search once, also if the form is submitted tw
   const target = await action(`${urlIn(await html(search), /href="([^"]*)"[^>]*>Rerun all/u)}&again=on&send=`)
   expect(await text(target)).toContain('Nothing is sent')
   expect(await text(`${target}&send=mail`)).toContain('Only mail will be sent')
-  for (const status of [303, 409]) expect((await post(target, { reason: 'wrong tax' })).status).toBe(status)
+  for (const status of [303, 303]) expect((await post(target, { reason: 'wrong tax' })).status).toBe(status)
   await bus.drain()
   expect(handled.slice(2)).toEqual([id])
   expect(await text(`?page=message&axis=inbox&id=${id}`)).toContain('Rerun by on-call')

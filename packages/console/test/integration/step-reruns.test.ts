@@ -37,7 +37,7 @@ it('leads from a final failure to its rerun, which needs its permission and happ
       403, 403,
     ])
   }
-  for (const status of [303, 409]) expect((await post(target, { reason: 'fixed' })).status).toBe(status)
+  for (const status of [303, 303]) expect((await post(target, { reason: 'fixed' })).status).toBe(status)
   await service.bus.runUntilIdle()
   expect([await job.status(), calls]).toEqual([succeeded(1), { ship: 2, tidy: 1 }])
 })
@@ -73,13 +73,13 @@ it('redrives a compensated child only after that choice', async () => {
   await service.start()
   const { html, action, post, shows } = openConsole({ storage: service.bus.storage })
   const plan = await html('?page=redrive')
-  expect(plan).toMatch(/1 dead letter would stay.*refund/su)
+  expect(plan).toMatch(/1 left out.*refund/su)
   const response = await post(await action(urlIn(plan, /href="([^"]*)"[^>]*>Redrive alone/u)), {
     reason: 'wanted',
     count: '1',
   })
   const progress = String(response.headers.get('location'))
-  await shows(progress, 'Requeued 1')
+  await shows(progress, 'Redriven 1')
   service.fails.clear()
   await service.bus.runUntilIdle()
   await shows(progress, '1 of 1 message succeeded')

@@ -26,7 +26,7 @@ test.each([
   ['tenant', 'acme ', 'the tenant "acme " begins'],
   ['key', '\u200bk', 'the ordering key "U+200Bk" begins'],
   ['idempotency-key', 'k\r', 'the idempotency key "kU+000D" begins'],
-  ['body', rounded, 'line 1, column 12 has more digits'],
+  ['body', rounded, 'The first is at line 1, column 12'],
 ])(
   'a doubtful %s is asked for again, and sent if the user insists on that value',
   async (name, value, warning) => {
@@ -102,6 +102,8 @@ test('the plan of an extra run of a schedule has its last run, and refuses a rep
   const plan = '?page=runSchedule&name=payout'
   await shows(plan, 'has not run yet')
   await post(await action(plan), { reason: 'missed' })
-  expect(await shows(plan, 'Its last run was requested by hand')).toMatch(/would be refused.*paid again/su)
+  expect(await shows(plan, 'Its last run was requested by hand')).toMatch(
+    /Nothing would be changed.*paid again/su,
+  )
   expect(await shows(`${plan}&again=on`, 'paid again')).not.toContain('would be refused')
 })

@@ -131,21 +131,21 @@ it('signals the workflows of a list once, and a dead letter only after that choi
     await html('?page=workflows&contract=import&tenant=a'),
     /href="([^"]*)"[^>]*>Signal all/u,
   )
-  expect(await text(plan)).toMatch(/2 workflows would get the signal(?!.*syntax was checked)/u)
+  expect(await text(plan)).toMatch(/2 signals would be sent(?!.*syntax was checked)/u)
   const [target, form] = [await action(plan), { body: '7', version: '1', reason: 'lost' }]
   for (const [count, status] of [
     ['3', 400],
     ['2', 303],
-    ['2', 409],
+    ['2', 303],
   ] as const)
     expect((await post(target, { ...form, count })).status).toBe(status)
 
   const ofDead = `?page=signals&id=${dead.id}&signal=approved`
-  expect(await text(ofDead)).toMatch(/0 workflows.*1 left out.*choose “Keep it for a redrive”/u)
+  expect(await text(ofDead)).toMatch(/0 signals.*1 left out.*choose “Keep it for a redrive”/u)
   await post(await action(urlIn(await html(ofDead), /href="([^"]*)"[^>]*>Keep it/u)), form)
   isDown = false
   const { headers } = await post(await action('?page=redrive'), { reason: 'fixed', count: '1' })
-  await shows(String(headers.get('location')), 'Requeued 1')
+  await shows(String(headers.get('location')), 'Redriven 1')
   await bus.runUntilIdle()
   for (const { id } of [dead, ...waiting])
     expect(await bus.jobOf(job, id).status()).toMatchObject({ result: { payload: 7 } })
@@ -233,6 +233,8 @@ it('labels a cancelled job, selects it by its outcome, and finds it by its idemp
     expect(await text(`?page=${query}`)).toMatch(new RegExp(`${id.slice(-8)} Cancelled .*import:7`, 'u'))
   expect(await text('?page=messages&outcome=succeeded')).toContain('No message matches')
   expect((await get('?page=messages&outcome=constructor')).status).toBe(400)
-  expect((await get('?page=messages&find=import:7')).headers.get('location')).toContain(`id=${id}`)
+  expect((await get('?page=messages&find=import:7')).headers.get('location')).toContain(
+    'idempotency-key=import%3A7',
+  )
   expect(await text(bus.url)).toMatch(/page 0 .*stepId +[0-9a-f-]{36}/u)
 })
