@@ -118,7 +118,7 @@ it('refuses a replay without a receiver, or to a name that only resembles a know
   const { operations } = await arrange(1)
   const replay = (more: object) =>
     operations.replay({ ...request, toAll: false, services: ['billing'], ...more })
-  await expect(replay({})).rejects.toThrow('expected a receiver')
+  await expect(replay({})).rejects.toThrow('Who should get the replay?')
   for (const to of ['biling', 'billnig', 'billings', 'billong'])
     await expect(replay({ to })).rejects.toThrow(`found ${to}, which resembles billing`)
   expect((await operations.auditLog()).items).toEqual([])

@@ -56,8 +56,8 @@ describe('a typed payload', () => {
   it.each([
     [' \r\n', 'empty input'],
     ['{\n“items”: 3}', 'a syntax error at line 2, column 1:'],
-    ['{"items": “3”}', 'a syntax error:'],
-    ['at position 7', 'a syntax error:'],
+    ['{"items": “3”}', 'a syntax error at line 1, column 11:'],
+    ['at position 7', 'a syntax error at line 1, column 1:'],
   ])('that is not JSON is refused with the cause: %j', (text, cause) => {
     expect(() => parse(text)).toThrow(cause)
   })

@@ -202,7 +202,7 @@ it('locates and cancels a hung handler', async () => {
   await bus.send(remind, 'hangs', order)
   await until(() => handled.length === 1)
   await follow(await cli('messages', '--state', 'running'), 'cancel', '--confirm', '1')
-  expect((await cli('messages', '--state', 'dead-letter')).out).toContain('cancelled')
+  expect((await cli('messages', '--state', 'cancelled')).out).toContain('cancelled')
 })
 
 it('moves and cancels timers, and refuses an ambiguous key', async () => {
@@ -229,7 +229,7 @@ it('runs a schedule, and shows why it fails', async () => {
   const bus = await start({ schedules: [{ contract: remind, cron: '0 3 1 1 *', missed: 'once', message }] })
   await bus.drain()
   isBroken = true
-  expect((await cli('run-schedule', 'remind', '--again', ...yes())).out).toBe('1 run requested.')
+  expect((await cli('run-schedule', 'remind', '--again', ...yes())).out).toBe('1 extra run requested.')
   await until(async () => /failing.*no template/.test((await cli('schedules')).out))
   isBroken = false
   await until(() => handled.includes('tick'))

@@ -203,7 +203,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(await planOf(more)).not.toContain('withholds')
     await expect(reruns.act(request, by)).rejects.toThrow('Which follow-ups should be sent again?')
     await expect(reruns.act({ ...request, sends: [], keepSteps: ['fre'] }, by)).rejects.toThrow(
-      'expected a step "fre" to keep',
+      'has a step "fre" to keep',
     )
   })
 })

@@ -148,7 +148,7 @@ test('the runbook for a faulty step corrects each invoice, and repeats no debit,
   await faulty.stop()
   const fixed = await deploy(19)
   expect(await run(plan)).toMatch(
-    /4 workflows selected.*invoiced \(1\).*"tax" \(4\).*compensated it: "refund".*choice for the child jobs of the step "ship"/su,
+    /4 workflows selected.*invoiced \(1\).*"tax" \(4\).*compensated it: "refund".*the step "ship" run new child jobs/su,
   )
   expect(await run(rerun, '4')).toContain('exit 0\n4 workflows')
   expect(await run(rerun)).toContain('0 workflows')

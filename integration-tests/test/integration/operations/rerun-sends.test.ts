@@ -14,7 +14,7 @@ import { encryption } from '../../../support/payloads/keys.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
-import { sentencesOf, textOf } from '../../../support/operations/notes.ts'
+import { sentencesOf } from '../../../support/operations/notes.ts'
 
 type Bus = Awaited<ReturnType<typeof operatedBus>>
 const task = defineJob<number, unknown>({ name: 'task', version: 1 })

@@ -53,7 +53,7 @@ export async function perform(
   refine: (plan: ActionPlan) => Action = () => action,
 ): Promise<Outcome> {
   const { operations, terminal, json, options } = invocation
-  const { action: name } = action
+  const name = 'fromStep' in action ? 'rerunFromStep' : action.action
   const plan = await operations.preview(action)
   const refined = refine(plan)
   const { bounds, refusal } = plan
@@ -87,7 +87,7 @@ export async function perform(
       : describeEffects(name, result.effects, { isPlan: false }).join(' '),
   )
   if (missed > 0)
-    terminal.err(`${countedFor(name, missed)} no longer matched. ${adviceOnMissed(name, options)}`)
+    terminal.err(`${countedFor(name, missed)} no longer matched. ${adviceOnMissed(action.action, options)}`)
   return { plan, count: result.count, isComplete: hasAllIds && count === plan.count, hasAllIds }
 }
 

@@ -47,7 +47,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
     content: planLayout(
       [
         planCard(
-          headingOf(name, plan),
+          headingOf(ofStep ? 'rerunFromStep' : name, plan),
           {
             ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
             ...choiceRows(visit, plan.choices, switches),
@@ -85,7 +85,10 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
 }
 
 /** The heading of a plan. That of a refused one promises nothing. */
-export function headingOf(name: Action['action'], { count, effects, refusal }: ActionPlan): string {
+export function headingOf(
+  name: Action['action'] | 'rerunFromStep',
+  { count, effects, refusal }: ActionPlan,
+): string {
   return refusal === undefined
     ? describeEffects(name, effects, { isPlan: true, formatCount }).join(' ')
     : `${countedFor(name, count, formatCount)} selected. Nothing would be changed.`

@@ -3,11 +3,15 @@ import type { Effect, Effects } from '@litebus/core/adapter'
 import { selectedIn } from '@litebus/core/internal'
 import type { Action } from '../actions/types.ts'
 
+/** A rerun from a step has words of its own. */
+type Name = Action['action'] | 'rerunFromStep'
+
 /** What each action counts, and what happens to those. */
-const wordings: Readonly<Record<Action['action'], readonly [noun: string, participle: string]>> = {
+const wordings: Readonly<Record<Name, readonly [noun: string, participle: string]>> = {
   redrive: ['dead letter', 'redriven'],
   runNow: ['message', 'made due'],
   rerun: ['message', 'queued again'],
+  rerunFromStep: ['workflow', 'rerun from that step'],
   signal: ['signal', 'sent'],
   send: ['job', 'stored'],
   cancel: ['message', 'cancelled'],
@@ -28,7 +32,7 @@ const ofRelatives: Partial<Record<Effect, string>> = {
 
 /** A number of the things that an action counts, such as `2 dead letters`. */
 export function countedFor(
-  action: Action['action'],
+  action: Name,
   count: number,
   formatCount: (count: number) => string = String,
 ): string {
@@ -37,7 +41,7 @@ export function countedFor(
 
 /** Says what an action would do, or has done: one sentence on the selected messages, and one on each other effect. */
 export function describeEffects(
-  action: Action['action'],
+  action: Name,
   effects: Effects,
   {
     isPlan,

@@ -1,0 +1,303 @@
+/* The API, the CLI and the console offer the same actions, and their plan, result, audit and stored rows agree. */
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { selectedIn, sumOfEffects, uuidV7 } from '@litebus/core/internal'
+import type { Action, ActionPlan, Effects, MessageAction, MessageSelection, State } from '@litebus/operations'
+import { cliWords } from '../../../../packages/cli/src/words.ts'
+import { selectionUrl } from '../../../../packages/console/src/actions/selection.ts'
+import { controls } from '../../../../packages/console/src/ui/words.ts'
+import { urlIn } from '../../../../packages/console/test/arrange.ts'
+import {
+  mail,
+  openEveryState,
+  order,
+  payout,
+  type EveryState,
+} from '../../../support/operations/every-state.ts'
+import { relativesOf } from '../../../support/operations/notes.ts'
+import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
+
+const hourMs = 3_600_000
+const tools = ['API', 'CLI', 'console'] as const
+const allStates: readonly State[] = [
+  'awaiting',
+  'leased',
+  'retryScheduled',
+  'parked',
+  'cancelled',
+  'succeeded',
+]
+
+let service: EveryState
+beforeAll(async () => {
+  service = await openEveryState(databaseKind)
+})
+afterAll(() => service[Symbol.asyncDispose]())
+
+/** One action, as each tool is told of it. */
+interface Request {
+  readonly action: Action
+  readonly command?: readonly string[]
+  readonly url?: string
+}
+
+/** What is stored of the messages with a correlation id, by their ids. */
+async function rowsOf(correlationId: string): Promise<Map<string, string>> {
+  const { items } = await service.operations.messages({ correlationId, state: allStates, limit: 1000 })
+  return new Map(
+    items.map(({ message: { id, state, failures, bytes, step }, reason }) => [
+      id,
+      JSON.stringify([state, failures.at(-1)?.code, bytes, step, reason?.code, reason?.isSkipped]),
+    ]),
+  )
+}
+
+/** The ids and effects that the audit has under a reason. */
+async function auditOf(reason: string): Promise<{ ids: string[]; effects: Effects }> {
+  const { operations, storage } = service
+  const entries = (await operations.auditLog({ limit: 50 })).items.filter((one) => one.reason === reason)
+  const [ids, actionIds] = [new Set<string>(), new Set<string>()]
+  for (const entry of entries) {
+    if ('messageIds' in entry) for (const id of entry.messageIds) ids.add(id)
+    const actionId =
+      'messageIds' in entry ? entry.actionId : 'redriveId' in entry ? entry.redriveId : undefined
+    if (actionId !== undefined) actionIds.add(actionId)
+    if ('redriveId' in entry)
+      for await (const { messageId } of storage.redriveAudit.read({ redriveId: entry.redriveId }))
+        if (messageId !== undefined) ids.add(messageId)
+  }
+  const effects = await Promise.all([...actionIds].map(async (id) => (await operations.effectsOf(id)) ?? {}))
+  return { ids: [...ids].sort(), effects: sumOfEffects(effects) }
+}
+
+/** Performs an action with a tool, and checks that the tool reports the numbers of the plan. */
+async function perform(
+  tool: (typeof tools)[number],
+  { action, command, url }: Request,
+  plan: ActionPlan,
+  reason: string,
+) {
+  const { operations, cli, pages } = service
+  if (tool === 'CLI' && command !== undefined) {
+    const ran = await cli(...command, '--reason', reason, '--confirm', String(plan.count))
+    expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(String(plan.count)) })
+  } else if (tool === 'console' && url !== undefined) {
+    const form = { reason, count: String(plan.count + relativesOf(plan)) }
+    const target = await pages.action(url)
+    const result = String((await pages.post(target, form)).headers.get('location'))
+    await pages.shows(result, action.action === 'redrive' ? 'Finished: ' : `Done: ${String(plan.count)} `)
+    expect((await pages.post(target, form)).headers.get('location')).toBe(result)
+  } else {
+    const approval = { ...plan.bounds, actor: 'on-call', reason }
+    const expected = { count: plan.count, effects: plan.effects, missed: 0 }
+    expect(await operations.act(action, approval)).toMatchObject(expected)
+    expect(await operations.act(action, approval)).toMatchObject(expected)
+  }
+}
+
+/** Plans an action and performs it. Returns the ids that the audit names, which are checked against the stored rows. */
+async function check(
+  tool: (typeof tools)[number],
+  request: Request,
+  correlationId: string,
+): Promise<string[]> {
+  const { action } = request.action
+  const plan = await service.operations.preview(request.action)
+  expect({ action, refusal: plan.refusal, omitted: plan.count > 0 ? [] : plan.omitted }).toEqual({
+    action,
+    omitted: [],
+  })
+  const [before, reason] = [await rowsOf(correlationId), uuidV7()]
+  service.provider.isRepaired = action === 'redrive'
+  const performing = perform(tool, request, plan, reason)
+  await (action === 'redrive' ? service.whileHandling(performing) : performing)
+  service.provider.isRepaired = false
+
+  const [after, audit] = [await rowsOf(correlationId), await auditOf(reason)]
+  expect([action, audit.effects]).toEqual([action, plan.effects])
+  expect(selectedIn(audit.effects)).toBeGreaterThan(0)
+  const changed = [...before.keys(), ...after.keys()].filter((id) => before.get(id) !== after.get(id))
+  expect([...before.keys()].filter((id) => !after.has(id))).toHaveLength(plan.effects.deleted?.selected ?? 0)
+  if (action === 'rerun' && !('fromStep' in request.action)) expect(after.size - before.size).toBe(plan.count)
+  else if (action !== 'signal' && action !== 'rerun') {
+    expect(audit.ids).toHaveLength(plan.count + relativesOf(plan))
+    expect([action, changed]).toEqual([action, expect.arrayContaining(audit.ids)])
+  }
+  return audit.ids
+}
+
+const asOperator = ['--application', 'app']
+
+describe(`a message in ${databaseKind}`, () => {
+  interface Options {
+    readonly correlationId: string
+    readonly orderingKey?: string
+    readonly tenantId?: string
+  }
+  type Create = (options: Options) => Promise<string>
+
+  const sent =
+    (contract: typeof mail, fate: string, more = {}): Create =>
+    async (options) => {
+      const { id } = await service.bus.send(contract, fate, { ...options, ...more })
+      await service.bus.runUntilIdle()
+      return id
+    }
+  const after =
+    (create: Create, action: 'cancel' | 'skip', more = {}): Create =>
+    async (options) => {
+      const id = await create({ ...options, ...(action === 'skip' && { orderingKey: uuidV7() }) })
+      await service.act(action, { ids: [id], ...more })
+      await service.bus.runUntilIdle()
+      return id
+    }
+  const running: Create = async (options) => {
+    const { id } = await service.bus.send(mail, 'succeeds', options)
+    await service.storage.inbox.lease({ owner: 'busy', limit: 100, leaseMs: hourMs, maxAttempts: 9 })
+    return id
+  }
+  const situations: Record<string, Create> = {
+    'is delayed': sent(mail, 'succeeds', { afterMs: hourMs }),
+    'is running': running,
+    'is retrying': sent(mail, 'retries'),
+    'has succeeded': sent(mail, 'succeeds'),
+    'is a dead letter': sent(mail, 'fails'),
+    'was skipped': after(sent(mail, 'fails'), 'skip'),
+    'was cancelled': after(sent(mail, 'retries'), 'cancel'),
+    sleeps: sent(order, 'sleeps'),
+    'sleeps, and has no onCancel': sent(payout, 'sleeps'),
+    'waits for a signal': sent(order, 'receives'),
+    'waits for a child': sent(order, 'has a child'),
+    'retries a step': sent(order, 'retries'),
+    'has a step that has failed for good': sent(order, 'fails'),
+    'has failed after its steps': sent(order, 'rejects'),
+    'has failed, and left a child': sent(order, 'leaves a child'),
+    'has finished all its steps': sent(order, 'succeeds'),
+    'has cleaned up': after(sent(order, 'sleeps'), 'cancel'),
+    'was cancelled without cleanup': after(sent(order, 'has a child'), 'cancel', { cleanup: false }),
+  }
+
+  /** A correction, a signal and a step need input, which the tests of each tool cover. */
+  function requestOf(name: MessageAction, id: string, step: string): Request {
+    const ids = [id]
+    const url = selectionUrl(name, { ids })
+    switch (name) {
+      case 'redrive':
+        return {
+          action: { action: name, ids },
+          url,
+          command: ['dead-letters', name, '--message', id, ...asOperator],
+        }
+      case 'runNow':
+        return { action: { action: name, ids }, url, command: ['run-now', id] }
+      case 'cancel':
+      case 'skip':
+        return { action: { action: name, ids }, url, command: [name, id] }
+      case 'purge':
+        return { action: { action: name, ids }, url, command: [name, id, ...asOperator] }
+      case 'rerun':
+        return { action: { action: name, ids }, url, command: [name, id, ...asOperator] }
+      case 'rerunFromStep':
+        return { action: { action: 'rerun', ids, fromStep: step, sends: ['mail'], again: true } }
+      case 'signal':
+        return { action: { action: name, ids, signal: 'paid', version: 1, body: '1' } }
+      case 'correct':
+        return { action: { action: name, id, body: '"has been corrected"' } }
+    }
+  }
+
+  /** Makes the first choice of a plan that would change nothing. Each tool must name that choice. */
+  async function withChoice(request: Request): Promise<Request> {
+    const { action, url, command } = request
+    const { count, refusal, choices } = await service.operations.preview(action)
+    const page = url && (await service.pages.html(url))
+    for (const { name } of page === undefined ? [] : choices)
+      expect(page).toContain(`>${controls[name].label}<`)
+    const [choice] = choices
+    if ((count > 0 && refusal === undefined) || choice === undefined) return request
+    const instruction = cliWords.choices[choice.name]
+    if (command !== undefined && action.action !== 'redrive')
+      expect((await service.cli(...command, '--dry-run')).err).toContain(instruction)
+    return {
+      action: { ...action, ...choice.fields },
+      ...(command && { command: [...command, ...instruction.split(' ').slice(1)] }),
+      ...(page && {
+        url: urlIn(page, new RegExp(`href="([^"]+)"[^>]*>${controls[choice.name].label}<`, 'u')),
+      }),
+    }
+  }
+
+  it.each(Object.entries(situations))('that %s is offered only actions that have an effect', (_, create) =>
+    fc.assert(
+      fc.asyncProperty(fc.nat(), fc.boolean(), fc.boolean(), async (turn, hasKey, hasTenant) => {
+        const arrange = async () => {
+          const correlationId = uuidV7()
+          const options = {
+            correlationId,
+            ...(hasKey && { orderingKey: uuidV7() }),
+            ...(hasTenant && { tenantId: 'a' }),
+          }
+          return { correlationId, id: await create(options) }
+        }
+        const example = await arrange()
+        const { allowedActions = [], steps = [] } =
+          (await service.operations.message('inbox', example.id)) ?? {}
+        const page = await service.pages.html(`?page=message&axis=inbox&id=${example.id}`)
+        expect(allowedActions).not.toEqual([])
+        for (const [index, name] of allowedActions.entries()) {
+          expect(page).toContain(`?page=${name.replace('FromStep', '')}`)
+          const { id, correlationId } = await arrange()
+          const request = await withChoice(requestOf(name, id, steps[0]?.name ?? ''))
+          await check(tools[(turn + index) % tools.length] ?? 'API', request, correlationId)
+        }
+      }),
+      { numRuns: runsOf(10), endOnFailure: true },
+    ),
+  )
+})
+
+describe(`more than a page of each kind in ${databaseKind}`, () => {
+  const count = 105
+
+  it.each(tools)('is changed through the %s as it is listed, and nothing else', async (tool) => {
+    const { bus, act } = service
+    const correlationId = uuidV7()
+    const send = async (fate: string, options = () => ({})) => {
+      const batch = Array.from({ length: count }, () => ({
+        message: fate,
+        options: { correlationId, ...options() },
+      }))
+      const ids = (await bus.sendBatch(mail, batch)).map(({ id }) => id)
+      await bus.runUntilIdle()
+      return ids.sort()
+    }
+    const withKey = () => ({ orderingKey: uuidV7() })
+    const [succeeded, cancelled, skipped] = [
+      await send('succeeds'),
+      await send('retries'),
+      await send('fails', withKey),
+    ]
+    const through = (
+      action: 'redrive' | 'runNow' | 'cancel' | 'skip' | 'purge',
+      state: State,
+      command: string,
+    ) => {
+      const selection: MessageSelection = { correlationId, state }
+      const isGuarded = action === 'redrive' || action === 'purge'
+      const flags = ['--correlation-id', correlationId, '--all', ...(isGuarded ? asOperator : [])]
+      const request = { action: { action, ...selection }, url: selectionUrl(action, selection) }
+      return check(tool, { ...request, command: [...command.split(' '), ...flags] }, correlationId)
+    }
+    expect(await through('cancel', 'retryScheduled', 'cancel --state retrying')).toEqual(cancelled)
+    expect(await through('skip', 'parked', 'skip')).toEqual(skipped)
+    const [dead, retrying] = [await send('fails'), await send('retries')]
+    const delayed = await send('succeeds', () => ({ afterMs: hourMs }))
+    expect(await through('purge', 'succeeded', 'purge --state succeeded')).toEqual(succeeded)
+    expect(await through('redrive', 'parked', 'dead-letters redrive')).toEqual(dead)
+    expect(await through('purge', 'parked', 'purge --state dead-letter')).toEqual(skipped)
+    expect(await through('purge', 'cancelled', 'purge --state cancelled')).toEqual(cancelled)
+    expect(await through('cancel', 'awaiting', 'cancel --state waiting')).toEqual(delayed)
+    expect(await through('runNow', 'retryScheduled', 'run-now --state retrying')).toEqual(retrying)
+    await act('cancel', { correlationId })
+  })
+})
