@@ -21,6 +21,7 @@ export type {
   SearchField,
   ActionRecord,
   GroupLoad,
+  StepLoad,
   HistoryPoint,
   PastFailure,
   WorkCount,

@@ -7,6 +7,7 @@ import type {
   PastFailure,
   PendingTimer,
   WorkCount,
+  StepLoad,
 } from '@litebus/core/adapter'
 import type { Stall } from '@litebus/processing/internal'
 import type { Actions } from './actions/types.ts'
@@ -105,6 +106,8 @@ export interface Operations
     by: 'state' | 'group' | 'contract' | 'tenant' | 'step',
     selection?: WithContract<MessageSelection>,
   ): Promise<readonly WorkCount[]>
+  /** Counts the unfinished workflows and their dead letters by contract, current step and state. It estimates a long backlog, whereas `counts` reads it. */
+  stepCounts(): Promise<readonly StepLoad[]>
   /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
   heldKeys(page?: PageRequest & KeyCriteria & Pick<Criteria, 'why'>): Promise<Page<HeldKey>>
   /** Lists the groups of a store, by default the inbox. */

@@ -81,6 +81,7 @@ function operationsOf(context: Context): Operations {
       return countMessages(context, axis, filter, by)
     },
     encryptionKeys: () => keysInUse(work),
+    stepCounts: () => work.stepLoads(),
     heldKeys: (page = {}) => listHeldKeys(context, page),
     groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
     scheduleStates: (page = {}) => listSchedules(context, page),

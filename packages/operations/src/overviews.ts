@@ -50,16 +50,11 @@ export async function listHeldKeys(
     item.letter === undefined || skipsDeadLetters(situation.instances, item.message)
       ? { ...(await explain(item, situation)), waiting: count - 1 }
       : { ...(await explain({ message: item.letter }, situation)), waiting: count }
-  const lists = axes.map(
-    (axis): List<HeldKey> =>
-      async (range) =>
-        Promise.all(
-          (await context.work.heldKeys(axis, range)).map(async (one) => ({
-            ...one,
-            item: await keyOf(one.item),
-          })),
-        ),
-  )
+  const lists = axes.map((axis): List<HeldKey> => async (range) => {
+    const { items, stoppedAt } = await context.work.heldKeys(axis, range)
+    const keys = items.map(async (one) => ({ ...one, item: await keyOf(one.item) }))
+    return { items: await Promise.all(keys), stoppedAt }
+  })
   return readPage(
     lists,
     request,

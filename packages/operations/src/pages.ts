@@ -1,18 +1,24 @@
 import { Buffer } from 'node:buffer'
 import { ArgumentError } from '@litebus/core'
-import type { Listed, ListPosition, ListRange } from '@litebus/core/adapter'
+import type { Listed, ListPosition, ListRange, PartialList } from '@litebus/core/adapter'
 import { isStorable } from './arguments.ts'
 import type { Page, PageRequest } from './types.ts'
 
 /** Reads a range of a sorted list. */
-export type List<T> = (range: ListRange) => Promise<readonly Listed<T>[]>
+export type List<T> = (range: ListRange) => Promise<readonly Listed<T>[] | PartialList<T>>
+
+/** The answer of a list in its more general form. */
+export function asPartial<T>(answer: Awaited<ReturnType<List<T>>>): PartialList<T> {
+  return 'items' in answer ? answer : { items: answer }
+}
 
 /** Items that a filter reads at a time, and examines for one page. */
 const [portion, mostExamined] = [1000, 5000]
 
 /**
  * Reads one page of several lists, merged by ascending `rank`. Each list keeps its own order, and the cursor holds one
- * position per list, so no item is skipped or repeated. With `accepts`, a page that is not the last can be short or empty.
+ * position per list, so no item is skipped or repeated. With `accepts`, or if a list stops early, a page that is not the
+ * last can be short or empty.
  */
 export async function readPage<T>(
   lists: readonly List<T>[],
@@ -21,11 +27,14 @@ export async function readPage<T>(
   accepts?: (item: T) => boolean | Promise<boolean>,
 ): Promise<Page<T>> {
   const start = after === undefined ? [] : decodeCursor(after, lists.length)
+  const read = async (list: List<T>, range: ListRange) => {
+    const { items, stoppedAt } = asPartial(await list(range))
+    return { unread: [...items], stoppedAt, mayHaveMore: items.length === range.limit }
+  }
   const readers = await Promise.all(
     lists.map(async (list, index) => {
       const position = start[index] ?? undefined
-      const unread = [...(await list({ limit: limit + 1, after: position }))]
-      return { list, position, unread, mayHaveMore: unread.length > limit }
+      return { list, position, ...(await read(list, { limit: limit + 1, after: position })) }
     }),
   )
   const rankOfNext = ({ unread: [next] }: (typeof readers)[number]): number =>
@@ -34,14 +43,17 @@ export async function readPage<T>(
   for (let examined = 0; ; examined += 1) {
     const reader = readers.reduce((best, other) => (rankOfNext(other) < rankOfNext(best) ? other : best))
     const next = reader.unread.shift()
-    if (next === undefined) return { items }
+    if (next === undefined) {
+      if (readers.every(({ stoppedAt }) => stoppedAt === undefined)) return { items }
+      const positions = readers.map(({ stoppedAt, position }) => stoppedAt ?? position)
+      return { items, next: encodeCursor(positions), stoppedEarly: true }
+    }
     const isWanted = (await accepts?.(next.item)) ?? true
     if ((isWanted && items.length === limit) || examined === mostExamined) break
     if (isWanted) items.push(next.item)
     reader.position = next.position
     if (reader.unread.length > 0 || !reader.mayHaveMore) continue
-    reader.unread = [...(await reader.list({ limit: portion, after: next.position }))]
-    reader.mayHaveMore = reader.unread.length === portion
+    Object.assign(reader, await read(reader.list, { limit: portion, after: next.position }))
   }
   return { items, next: encodeCursor(readers.map(({ position }) => position)) }
 }

@@ -26,6 +26,8 @@ export interface Page<T> {
   readonly items: readonly T[]
   /** Cursor of the next page; absent if the list is complete. */
   readonly next?: string
+  /** Set if the queue is so long that only a part of it was examined. `next` continues with another part, so the list is then not sorted. */
+  readonly stoppedEarly?: boolean
   /** The partitions that it leaves out; absent if there are none. */
   readonly unavailablePartitions?: readonly string[]
   /** Present if it selects by payload. */

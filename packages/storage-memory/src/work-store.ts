@@ -138,7 +138,28 @@ export function createMemoryWork({
         ).length,
       ),
     loads: (axis) => Promise.resolve(loadsOf(axes[axis].state, clock.now()).map(({ load }) => load)),
-    heldKeys(axis, range) {
+    attempted: async (axis, filter, range) => ({
+      items: (await rangeOf(axis, filter, range)).map((one) => ({
+        ...one,
+        item: { id: one.item.message.id },
+      })),
+    }),
+    stepLoads() {
+      const state = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
+      const loads = state.flatMap((one) =>
+        selectWork(axes.inbox.state, { state: one, parked: 'failed' }, clock.now()).flatMap(
+          ({ message: { contractName: contract }, currentStep: step }) =>
+            step === undefined
+              ? []
+              : { contract, step: step.name, state: one, isRetrying: step.activity === 'retry' },
+        ),
+      )
+      const alike = Map.groupBy(loads, (load) => JSON.stringify(load)).values()
+      return Promise.resolve(
+        [...alike].flatMap((all) => all.slice(0, 1).map((one) => ({ ...one, count: all.length }))),
+      )
+    },
+    async heldKeys(axis, range) {
       const { state } = axes[axis]
       const lanes = [...state.groups.values()].flatMap((group) => [...group.lanes.values()])
       const held = lanes.flatMap(({ id, rows, letters }) =>
@@ -149,7 +170,7 @@ export function createMemoryWork({
               position: ['0', ...id.split('\0')] as const,
             },
       )
-      return inRange(held, range)
+      return { items: await inRange(held, range) }
     },
     front: (axis) => Promise.resolve(frontOf(axes[axis].state, clock.now())),
     behindWorkflows: () => Promise.resolve(behindWorkflows(axes.inbox.state, clock.now())),

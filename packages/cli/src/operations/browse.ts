@@ -128,9 +128,11 @@ export async function heldKeys(invocation: Invocation<SelectionOptions & PageReq
       ...explainedColumns,
     ],
     ifEmpty:
-      Object.keys(criteria).length === 0 && options.after === undefined
-        ? 'No ordering key is held.'
-        : 'No held key matches.',
+      page.next !== undefined
+        ? 'No held key so far.'
+        : Object.keys(criteria).length === 0 && options.after === undefined
+          ? 'No ordering key is held.'
+          : 'No held key matches.',
     hint: await adviceOn(invocation, page.items),
   })
 }

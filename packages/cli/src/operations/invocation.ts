@@ -31,7 +31,12 @@ export async function fullPage<Row>(
   read: (page: PageRequest) => Promise<Page<Row>>,
 ): Promise<Page<Row>> {
   let page = await read({ limit, after })
-  while (page.next !== undefined && page.coverage === undefined && page.items.length < limit) {
+  while (
+    page.next !== undefined &&
+    page.coverage === undefined &&
+    page.stoppedEarly !== true &&
+    page.items.length < limit
+  ) {
     const more = await read({ limit: limit - page.items.length, after: page.next })
     page = { ...more, items: [...page.items, ...more.items] }
   }
@@ -61,7 +66,9 @@ export function printPage<Row>(
     terminal.out(idOf === undefined ? table(page.items, columns, terminal) : page.items.map(idOf).join('\n'))
     if (hint !== '') terminal.err(hint)
   }
-  if (page.next !== undefined) terminal.err(`There are more. To continue, add --after ${page.next}`)
+  const rest =
+    page.stoppedEarly === true ? 'The queue is long, so only a part of it was examined' : 'There are more'
+  if (page.next !== undefined) terminal.err(`${rest}. To continue, add --after ${page.next}`)
 }
 
 /** A time in UTC, to the second. */

@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import type { MessageChange, NewMessage, WorkFilter, WorkStore } from '@litebus/core/adapter'
+import type { MessageChange, NewMessage, WorkFilter, WorkStore, AttemptedFilter } from '@litebus/core/adapter'
 import {
   aMessage,
   at,
@@ -114,6 +114,66 @@ export const workCases: readonly OperationsCase[] = [
       ],
     )
   }),
+  workCase('lists the running and the retrying messages', async (fixture, work) => {
+    const [retrying] = ids(await holdKey(fixture, 'retry'))
+    await fixture.inbox.append(messages(3, () => ({ group: 'mail' })))
+    const running = idsOf(await leaseAll(fixture.inbox, { group: 'mail' }))
+    const list = async (filter: AttemptedFilter) =>
+      ids(await readAll(async (range) => (await work.attempted('inbox', filter, range)).items))
+    deepStrictEqual(await list({ state: ['retryScheduled'] }), [retrying])
+    deepStrictEqual(await list({ state: ['leased', 'retryScheduled'] }), [retrying, ...running])
+    deepStrictEqual(await list({ state: ['leased', 'retryScheduled'], group: 'default' }), [retrying])
+    deepStrictEqual(await work.stepLoads(), [])
+  }),
+  workCase(
+    'selects by several states, by the kind of a dead letter, and by each id of a message',
+    async ({ inbox }, work) => {
+      const [dead, cancelled, waiting] = [
+        aMessage({ correlationId: 'c' }),
+        aMessage({ correlationId: 'c' }),
+        aMessage({ causationId: 'd', idempotency: { key: 'i', mode: 'returnExisting' } }),
+      ]
+      await inbox.append([dead])
+      await inbox.settle([deadLettered(only(await leaseAll(inbox)))])
+      await inbox.append([cancelled, waiting])
+      await change(work, 'cancel', { ids: [cancelled.id] })
+      for (const [filter, expected] of [
+        [{ state: ['awaiting', 'parked'] }, [dead, cancelled, waiting]],
+        [{ state: ['awaiting', 'parked'], parked: 'failed' }, [dead, waiting]],
+        [{ state: 'parked', parked: 'cancelled' }, [cancelled]],
+        [{ state: ['awaiting', 'parked'], correlationId: 'c' }, [dead, cancelled]],
+        [{ causationId: 'd' }, [waiting]],
+        [{ sourceId: waiting.id }, [waiting]],
+        [{ idempotencyKeys: ['i', 'other'] }, [waiting]],
+      ] as const) {
+        const listed = await readAll((range) => work.browse('inbox', filter, range))
+        deepStrictEqual(ids(listed.map(({ message }) => message)), ids(expected))
+      }
+    },
+  ),
+  workCase(
+    'keeps a change within its states, and all batches of an action within its total',
+    async ({ inbox }, work) => {
+      const stored = messages(5)
+      await inbox.append(stored)
+      await inbox.settle(succeeded(await leaseAll(inbox, { limit: 1 })))
+      const purge = {
+        action: 'purge',
+        axis: 'inbox',
+        filter: { ids: ids(stored) },
+        states: ['awaiting'],
+      } as const
+      deepStrictEqual(await work.preview(purge), 4)
+      const actionId = aMessage().id
+      const submits = [1, 2, 3].map(() =>
+        work.changeMessages(purge, { ...note, actionId }, { limit: 2, total: 3 }),
+      )
+      const deleted = (await Promise.all(submits)).flatMap((batch) => batch.ids).sort()
+      deepStrictEqual(deleted, ids(stored.slice(2)).sort())
+      deepStrictEqual((await work.changedBy(actionId)).toSorted(), deleted)
+      deepStrictEqual(await work.effectsOf(actionId), { deleted: { selected: 3, relatives: 0 } })
+    },
+  ),
   workCase('lists held keys, and finds the due heads among them', async (fixture, work) => {
     const [a, b, c] = [
       await holdKey(fixture, 'retry', 'a'),
@@ -123,10 +183,9 @@ export const workCases: readonly OperationsCase[] = [
     const single = aMessage({ orderingKey: 'd' })
     await fixture.inbox.append([single])
     deepStrictEqual(
-      (await readAll((range) => work.heldKeys('inbox', range))).map(({ message, letter, count }) => [
-        (letter ?? message).id,
-        count,
-      ]),
+      (await readAll(async (range) => (await work.heldKeys('inbox', range)).items)).map(
+        ({ message, letter, count }) => [(letter ?? message).id, count],
+      ),
       [
         [at(a, 0).id, 3],
         [at(b, 0).id, 2],

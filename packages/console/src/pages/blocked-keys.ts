@@ -4,7 +4,7 @@ import { readActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered, noMatch, partialNotice } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
 import { lastFailure, messageLink, reasonText, searchLink, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
@@ -58,13 +58,15 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
   }
 }
 
-async function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Promise<Content> {
+async function heldCard(page: Page<HeldKey>, visit: Visit): Promise<Content> {
+  const { items, next } = page
   const actionsOf = await readActions(
     visit,
     items.map(({ message }) => message),
   )
   return card(
     'All keys in which messages wait for another',
+    partialNotice(page),
     table(
       items,
       noMatch(next, isFiltered(visit, filters) ? 'No held key matches.' : 'No message waits for another.'),

@@ -5,7 +5,7 @@ import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl, type Filters } from '../actions/selection.ts'
 import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
+import { filterBar, noMatch, selectionFacts, partialNotice } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { messageRows } from '../ui/message-rows.ts'
 import { stateLabel } from '../ui/messages.ts'
@@ -106,6 +106,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
         tag('div.tabs', detail('Count by'), choices(visit, 'by', by, dimensions)),
       ),
       counts,
+      partialNotice(listed),
       items.length === 0
         ? empty(noMatch(next, 'No message matches. The filters compare whole values, including spaces.'))
         : messageRows(visit, items, {

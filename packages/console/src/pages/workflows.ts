@@ -1,6 +1,6 @@
-import type { WorkCount } from '@litebus/operations'
+import type { StepLoad } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
-import { buttons, detail, empty, link, notice, table, type Tone } from '../ui/components.ts'
+import { buttons, detail, empty, link, table, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { filterBar } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
@@ -20,74 +20,50 @@ type State = keyof typeof tones
 
 const states = Object.keys(tones) as readonly State[]
 
-/** The steps of each contract and state cost a query. */
-const maxContracts = 20
+/** A workflow that retries a step is stored as waiting, and shown as retrying. */
+const retriesStep = ({ state, isRetrying }: StepLoad): boolean => state === 'awaiting' && isRetrying
 
-/** To find the steps that retry, the waiting messages of a contract are read. */
-const maxScanned = 5000
-
-/** How many workflows of a contract are in one state at one step. */
-interface StepCount extends WorkCount {
-  readonly contract: string
+/** The count of one link. */
+interface StepCount extends Pick<StepLoad, 'count' | 'isEstimate'> {
+  readonly name: string
   readonly state: State
-  /** Set for those that are shown as retrying, but stored as waiting. */
   readonly activity?: 'retry'
 }
 
 /** Counts workflows by contract, current step and state. With a contract, it lists them. */
 export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
   if (visit.query.get('contract')) return messagesPage(visit)
-  const found = await Promise.all(states.map((state) => countIn(state, visit)))
-  const contracts = Map.groupBy(
-    found.flatMap(({ counts }) => counts),
-    ({ contract }) => contract,
-  )
+  const contracts = Map.groupBy(await visit.read(visit.operations.stepCounts()), ({ contract }) => contract)
   return {
     heading: 'Workflows',
     refreshMs: 6 * refreshMs,
     content: [
       filterBar({ ...visit, query: new URLSearchParams({ page: 'workflows' }) }, ['contract']),
-      found.some(({ isCutOff }) => isCutOff) &&
-        notice(
-          'warning',
-          `Of each state, only the ${String(maxContracts)} contracts with the most messages were examined. Search for any other by its name.`,
-        ),
       contracts.size === 0 && tag('section.card', empty('No workflow is at a step.')),
       [...contracts]
         .sort(([one], [other]) => one.localeCompare(other))
-        .map(([contract, counts]) => contractCard(contract, counts)),
+        .map(([contract, loads]) => contractCard(contract, countsOf(loads))),
       detail(
-        'Dead letters include workflows that were cancelled without a cleanup. One that is at no step, as before its first run, after its end or while it is held for a deployment, is only in the list of its contract. ',
-        `Beyond ${formatCount(maxScanned)} waiting workflows of a contract, those that retry a step count as waiting.`,
+        'A workflow that is at no step, as before its first run, after its end or while it is held for a deployment, is only in the list of its contract. ',
+        'A contract with thousands of waiting messages may be missing if its oldest are at no step.',
       ),
     ],
   }
 }
 
-async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[]; isCutOff: boolean }> {
-  const { read, operations } = visit
-  const hasWorkflows = (await read(operations.counts('step', { state }))).length > 0
-  const contracts = hasWorkflows ? await read(operations.counts('contract', { state })) : []
-  const counts: StepCount[] = []
-  const mayRetry =
-    state === 'awaiting' && hasWorkflows && (await read(operations.overview())).retryingSteps !== undefined
-  for (const { name: contract, count: total } of contracts.slice(0, maxContracts)) {
-    const all = await read(operations.counts('step', { state, contract }))
-    const activity = 'retry'
-    const retrying =
-      mayRetry && all.length > 0 && total <= maxScanned
-        ? await read(operations.counts('step', { state, contract, activity }))
-        : []
-    for (const { name, count } of all) {
-      const retries = Math.min(count, retrying.find((one) => one.name === name)?.count ?? 0)
-      if (count > retries) counts.push({ name, count: count - retries, contract, state })
-      if (retries > 0) counts.push({ name, count: retries, contract, state: 'retryScheduled', activity })
-    }
-  }
-  return { counts, isCutOff: contracts.length > maxContracts }
+function countsOf(loads: readonly StepLoad[]): StepCount[] {
+  const alike = Map.groupBy(loads, (load) => JSON.stringify([load.step, load.state, retriesStep(load)]))
+  return states.flatMap((state) =>
+    [...alike.values()].flatMap((all) => {
+      const [first] = all
+      if (first?.state !== state) return []
+      const shown = retriesStep(first) ? ({ state: 'retryScheduled', activity: 'retry' } as const) : { state }
+      return { name: first.step, count: sumOf(all), isEstimate: all.some((one) => one.isEstimate), ...shown }
+    }),
+  )
 }
 
-function sumOf(counts: readonly StepCount[]): number {
+function sumOf(counts: readonly Pick<StepCount, 'count'>[]): number {
   return counts.reduce((sum, { count }) => sum + count, 0)
 }
 
@@ -97,11 +73,11 @@ function contractCard(contract: string, counts: readonly StepCount[]): Content {
   const countLinks = (state: State, [step, ofStep]: (typeof steps)[number]): Content =>
     ofStep
       .filter((one) => one.state === state)
-      .map(({ count, activity }) =>
+      .map(({ count, activity, isEstimate }) =>
         element(
           `a.badge.${tones[state]}`,
           { href: selectionUrl('workflows', { contract, ...(activity ? { activity } : { state }), step }) },
-          formatCount(count),
+          `${isEstimate === true ? 'about ' : ''}${formatCount(count)}`,
         ),
       )
   return tag(

@@ -1,8 +1,8 @@
-import type { Why } from '@litebus/operations'
+import type { Why, Page } from '@litebus/operations'
 import { entriesOf, messageOutcomes, textFields, timeFields, waitReasons } from '@litebus/operations/internal'
 import { readSelection, type Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
-import { currentUrl } from './components.ts'
+import { currentUrl, notice } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTime } from './format.ts'
 import { outcomeLabel, stateLabel, stateNames } from './messages.ts'
@@ -184,4 +184,15 @@ export function selectionFacts(selection: Filters): Record<string, string | unde
 /** The text for an empty page. A filter examines only a part of a long list at a time. */
 export function noMatch(next: string | undefined, text: string): string {
   return next === undefined ? text : 'No match so far. The next page continues the search.'
+}
+
+/** Says that a page shows only what a part of a long queue has. */
+export function partialNotice({ stoppedEarly }: Page<unknown>): Content {
+  return (
+    stoppedEarly === true &&
+    notice(
+      'info',
+      'The queue is long, so each page examines only a part of it. The first has the front of each group, where messages run and are retried next.',
+    )
+  )
 }

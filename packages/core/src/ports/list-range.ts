@@ -16,3 +16,11 @@ export interface Listed<T> {
   /** Its position, which stays valid if the item is deleted. */
   readonly position: ListPosition
 }
+
+/** What a store has found of a list among a bounded number of rows. */
+export interface PartialList<T> {
+  /** The items. */
+  readonly items: readonly Listed<T>[]
+  /** Present if the store has stopped before it had `limit` items, and before the end: the position after which it continues. */
+  readonly stoppedAt?: ListPosition | undefined
+}

@@ -2,7 +2,7 @@ import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
-import type { Listed, ListPosition, ListRange } from './list-range.ts'
+import type { Listed, ListPosition, ListRange, PartialList } from './list-range.ts'
 import type { MessageOutcome, MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
@@ -283,6 +283,30 @@ export interface VersionUse {
   readonly count: number
 }
 
+/** Selects messages that no index separates from the backlog. */
+export interface AttemptedFilter {
+  /** Their states. */
+  readonly state: readonly ('leased' | 'retryScheduled')[]
+  /** Their handler group. */
+  readonly group?: string | undefined
+}
+
+/** How many messages of a contract are in one state at one step. */
+export interface StepLoad {
+  /** Their contract. */
+  readonly contract: string
+  /** The name of their current step. */
+  readonly step: string
+  /** Their state. `parked` leaves out the messages that an operator has cancelled. */
+  readonly state: Exclude<MessageState, 'succeeded'>
+  /** Whether the step waits for its next attempt. */
+  readonly isRetrying: boolean
+  /** Their number. */
+  readonly count: number
+  /** Set if that is an estimate. */
+  readonly isEstimate?: boolean
+}
+
 /** Lets operators browse and change unfinished work, and keeps its history. */
 export interface WorkStore {
   /** Messages in the order in which they were stored; succeeded ones newest first. */
@@ -324,7 +348,15 @@ export interface WorkStore {
   /** The groups that have waiting or leased messages. */
   loads(axis: Axis): Promise<readonly GroupLoad[]>
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
-  heldKeys(axis: Axis, range: ListRange): Promise<readonly Listed<WorkItem & { readonly count: number }>[]>
+  heldKeys(axis: Axis, range: ListRange): Promise<PartialList<WorkItem & { readonly count: number }>>
+  /** The running or retrying messages, by default of all groups. In a short queue, they are in the order of `browse`. */
+  attempted(
+    axis: Axis,
+    filter: AttemptedFilter,
+    range: ListRange,
+  ): Promise<PartialList<{ readonly id: string }>>
+  /** Counts the unfinished messages and dead letters of the inbox that have a current step. It may estimate, as `loads` does. */
+  stepLoads(): Promise<readonly StepLoad[]>
   /**
    * Summarizes the messages that are due, have no lease, and are first in their ordering key. Messages are alike if they have
    * the same group, contract and version, and either all or none have a `letter`. Of those that are alike, the result has the

@@ -1,11 +1,11 @@
-import type { Listed, ListPosition, ListRange } from '@litebus/core/adapter'
-import { invalidCursor, isPosition } from '../pages.ts'
+import type { Listed, ListPosition, ListRange, PartialList } from '@litebus/core/adapter'
+import { invalidCursor, isPosition, asPartial, type List } from '../pages.ts'
 import type { FanOut } from './fan-out.ts'
 import { labelled, lowest } from './merge.ts'
 
 /** A list that each partition has. */
 interface PartitionedList<TPort, T> {
-  readonly read: (port: TPort, range: ListRange) => Promise<readonly Listed<T>[]> | undefined
+  readonly read: (port: TPort, range: ListRange) => ReturnType<List<T>> | undefined
   /** Ascends along the list. */
   readonly rank: (item: T) => number
   /** @defaultValue sets `partition` of the item */
@@ -20,14 +20,23 @@ interface PartitionedList<TPort, T> {
  */
 export async function readMerged<TPort, T extends object>(
   ports: FanOut<TPort>,
+  range: ListRange,
+  list: PartitionedList<TPort, T>,
+): Promise<readonly Listed<T>[]> {
+  return (await readMergedPart(ports, range, list)).items
+}
+
+/** Like `readMerged`, for lists that can stop early. */
+export async function readMergedPart<TPort, T extends object>(
+  ports: FanOut<TPort>,
   { limit, after }: ListRange,
   { read, rank, label = labelled, join }: PartitionedList<TPort, T>,
-): Promise<Listed<T>[]> {
+): Promise<PartialList<T>> {
   const positions = decode(after)
-  const lists = await ports.read(async (port, name) => ({
-    name,
-    unread: [...((await read(port, { limit, after: positions.get(name) })) ?? [])],
-  }))
+  const lists = await ports.read(async (port, name) => {
+    const { items, stoppedAt } = asPartial((await read(port, { limit, after: positions.get(name) })) ?? [])
+    return { name, unread: [...items], stoppedAt }
+  })
   const merged: Listed<T>[] = []
   while (merged.length < limit) {
     const heads = lists.flatMap((list) =>
@@ -45,7 +54,10 @@ export async function readMerged<TPort, T extends object>(
     }
     merged.push({ item, position: encode(positions) })
   }
-  return merged
+  if (merged.length === limit || lists.every(({ stoppedAt }) => stoppedAt === undefined))
+    return { items: merged }
+  for (const { name, stoppedAt } of lists) if (stoppedAt !== undefined) positions.set(name, stoppedAt)
+  return { items: merged, stoppedAt: encode(positions) }
 }
 
 /** The time in a version 7 UUID. */

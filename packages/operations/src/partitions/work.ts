@@ -2,7 +2,7 @@ import type { ListPosition, MessageChange, ServiceChange, WorkItem, WorkStore } 
 import { selectedIn, sumOfEffects } from '@litebus/core/internal'
 import { combineErasure } from './erasure.ts'
 import type { FanOut } from './fan-out.ts'
-import { readMerged } from './lists.ts'
+import { readMerged, readMergedPart, timeOfId } from './lists.ts'
 import { added, labelled, largestCounts, mergeBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
 import type { OperationsStorage } from '../storage.ts'
@@ -53,8 +53,19 @@ export function combineWork(
           tenants: largestCounts([a.tenants, b.tenants], 5),
         }),
       ),
+    stepLoads: async () =>
+      mergeBy(
+        await stores.read((store) => store.stepLoads()),
+        ({ contract, step, state, isRetrying }) => [contract, step, state, isRetrying],
+        (a, b) => added(a, b, ['count']),
+      ),
+    attempted: (axis, filter, range) =>
+      readMergedPart(stores, range, {
+        read: (store, part) => store.attempted(axis, filter, part),
+        rank: timeOfId,
+      }),
     heldKeys: (axis, range) =>
-      readMerged(stores, range, {
+      readMergedPart(stores, range, {
         read: (store, part) => store.heldKeys(axis, part),
         rank: () => 0,
         label: labelItem,

@@ -27,6 +27,7 @@ import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
 import { noteOnGaps, searchPayloads } from './search-payloads.ts'
 import { resolveSelection, statesOf, unfinishedStates, type Selection, type Selector } from './resolve.ts'
 import { skippedAmong } from '../skipped-letters.ts'
+import { listOfAttempted } from './attempted.ts'
 
 /** The ids of an action are held in memory. */
 const maxIds = 500_000
@@ -68,7 +69,7 @@ export async function listMessages(
 ): Promise<Page<ExplainedMessage>> {
   const criteria = await resolveSelection(context, axis, selection)
   const situation = await readSituation(context)
-  const page = await listItems(context, axis, criteria, request, situation)
+  const page = await listItems(context, axis, criteria, { ...request, mayStopEarly: true }, situation)
   const items: ExplainedMessage[] = []
   // A selection by reason has to agree with its actions, which examine the whole queue.
   const explaining = criteria.why === undefined ? withoutQueueScan(context, situation) : situation
@@ -101,11 +102,12 @@ function withoutQueueScan(context: Context, situation: Situation): Situation {
   }
 }
 
+/** Only a list for a reader may stop early. Actions and counts read on to the end. */
 async function listItems(
   context: Context,
   axis: Axis,
   criteria: Selector,
-  request: PageRequest & { readonly limit: number },
+  { mayStopEarly, ...request }: PageRequest & { readonly limit: number; readonly mayStopEarly?: true },
   situation: Situation,
 ): Promise<Page<WorkItem>> {
   const accepts = async (item: WorkItem): Promise<boolean> =>
@@ -121,8 +123,17 @@ async function listItems(
         },
       ))
   const { payload, ...filter } = criteria
-  if (payload === undefined)
-    return readPage([(range) => context.work.browse(axis, filter, range)], request, () => 0, accepts)
+  if (payload === undefined) {
+    const attempted = mayStopEarly && listOfAttempted(context, axis, filter)
+    const list = attempted ?? ((range) => context.work.browse(axis, filter, range))
+    const page = await readPage(
+      [list],
+      request,
+      () => 0,
+      (item) => item !== undefined && accepts(item),
+    )
+    return { ...page, items: page.items.filter((item) => item !== undefined) }
+  }
   const found = await searchPayloads(context, { ...filter, axis, payload }, request)
   const verdicts = await Promise.all(found.items.map(accepts))
   return { ...found, items: found.items.filter((_, index) => verdicts[index]) }

@@ -11,6 +11,7 @@ import { isServedBy } from './situation.ts'
 import { readRecordedRetention } from './retention-notes.ts'
 import type { ProblemSource } from './problem-source.ts'
 import { checkVersions } from './stored-versions.ts'
+import { checkExpiry } from './dead-letter-expiry.ts'
 
 const dayMs = 86_400_000
 const axes = ['inbox', 'outbox'] as const
@@ -27,6 +28,7 @@ export async function storedProblems(
     checkVersions,
     checkOmittedVersions,
     checkRetention,
+    checkExpiry,
     ...(source.isPartition === true ? [checkUnplaced] : []),
   ]
   const findings: Finding[] = []

@@ -180,6 +180,8 @@ export const storageMembers: Members<{
       signal: true,
       loads: true,
       heldKeys: true,
+      attempted: true,
+      stepLoads: true,
       front: true,
       behindWorkflows: true,
       firedTimers: true,

@@ -20,6 +20,7 @@ const sampledPerStratum = 40
 
 /** The rows of one line and group, which are one range of the index `line`. */
 interface LineRange {
+  readonly line: number
   readonly group: string
   readonly where: string
 }
@@ -95,7 +96,7 @@ export async function rangesOfLines(read: Read, { queue }: Tables, lastLine: num
       WHERE line <= ${literal(lastLine)} AND (${rest}) ORDER BY line, grp LIMIT 1`)
     if (row === undefined) return ranges
     const [line, group] = [literal(integer(row.line)), literal(row.grp)]
-    ranges.push({ group: text(row.grp), where: `line = ${line} AND grp = ${group}` })
+    ranges.push({ line: integer(row.line), group: text(row.grp), where: `line = ${line} AND grp = ${group}` })
     rest = `line > ${line} OR line = ${line} AND grp > ${group}`
   }
 }

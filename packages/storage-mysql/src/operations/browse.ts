@@ -7,6 +7,8 @@ import type {
   WorkFilter,
   WorkItem,
   WorkStore,
+  StepLoad,
+  Listed,
 } from '@litebus/core/adapter'
 import { selectionOfWork } from '@litebus/core/internal'
 import {
@@ -17,7 +19,7 @@ import {
   scanMessages,
   type Scan,
 } from '../admin/seen-messages.ts'
-import { firstRows, rangesOfLines, weightedQueue, weightOf } from '../admin/weighted-queue.ts'
+import { firstRows, rangesOfLines, weightedQueue, weightOf, wholeQueue } from '../admin/weighted-queue.ts'
 import {
   conditionOf,
   groupName,
@@ -27,6 +29,8 @@ import {
   unfinishedLines,
   sourceOf,
   isWaitingWorkflow,
+  linesOf,
+  isSetAside,
 } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued, messageOf } from '../database/queue-row.ts'
@@ -35,6 +39,7 @@ import { allOf, binary, bySize, isAmong, literal, now, unionOf } from '../sql/li
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { sequencesAround } from './stored-between.ts'
 import { itemsOf, readFronts, readSetAsideChildren } from './work-items.ts'
+import { Part, partOf, walkQueue } from './queue-walk.ts'
 
 export type Browsing = Required<
   Pick<
@@ -46,6 +51,8 @@ export type Browsing = Required<
     | 'countRetryingSteps'
     | 'loads'
     | 'heldKeys'
+    | 'attempted'
+    | 'stepLoads'
     | 'front'
     | 'behindWorkflows'
   >
@@ -110,7 +117,18 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
       return integer(row?.count)
     },
     loads: async (axis) => (await readLoads(axes[axis])).map(({ load }) => load),
-    heldKeys: (axis, range) => heldKeys(axes[axis], range),
+    async attempted(axis, { state, group }, range) {
+      const lines = [...new Set(state.flatMap((one) => linesOf[one]))]
+      const wanted = { condition: isAmong(`(${stateName})`, state, (one) => `'${one}'`), lines, group }
+      return walkQueue(axes[axis], await partOf(axes[axis], wanted, range), wanted, range)
+    },
+    stepLoads: () => stepLoads(inbox),
+    async heldKeys(axis, range) {
+      const part = await partOf(axes[axis], { lines: unfinishedLines }, range)
+      return part === Part.whole
+        ? { items: await heldKeys(axes[axis], range) }
+        : walkHeldKeys(axes[axis], part, range)
+    },
     front: (axis) => readFront(axes[axis]),
     behindWorkflows: () => behindWorkflows(inbox),
   }
@@ -218,8 +236,60 @@ async function withCounts(
   })
 }
 
-/** The keys are sorted by their beginning. */
-async function heldKeys(context: Context, { limit, after }: ListRange): ReturnType<WorkStore['heldKeys']> {
+async function stepLoads(context: Context): Promise<StepLoad[]> {
+  const { t } = context
+  const read = operatorsReader(context)
+  const { from, estimated } = await weightedQueue(read, t)
+  const countIn = (rows: string, condition: string): Promise<readonly Row[]> =>
+    read(`SELECT contract, ${stepName} AS step, ${stateName} AS named, ${hasJson('job', '"activity":"retry"')} AS is_retrying,
+        ${weightOf()} AS count, MAX(${isAmong('grp', [...estimated], literal)}) AS is_estimate
+      FROM ${rows} WHERE ${condition} AND job IS NOT NULL GROUP BY contract, step, named, is_retrying
+      HAVING step IS NOT NULL ORDER BY count DESC LIMIT 5000`)
+  const isDeadLetter = `${isAmong('line', linesOf.parked, literal)} AND NOT ${isDone} AND NOT (${isSetAside})`
+  return [...(await countIn(from, isUnfinished)), ...(await countIn(wholeQueue(t).from, isDeadLetter))].map(
+    (row) => ({
+      contract: text(row.contract),
+      step: text(row.step),
+      state: text(row.named) as StepLoad['state'],
+      isRetrying: integer(row.is_retrying) === 1,
+      count: integer(row.count),
+      ...(integer(row.is_estimate) === 1 && text(row.named) !== 'parked' && { isEstimate: true }),
+    }),
+  )
+}
+
+async function walkHeldKeys(
+  context: Context,
+  part: string,
+  range: ListRange,
+): ReturnType<WorkStore['heldKeys']> {
+  const { queue } = context.t
+  const ofLane = (condition: string): string =>
+    `FROM ${queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND ${condition}`
+  const condition = `(q.lane IS NOT NULL AND NOT EXISTS (SELECT 1 ${ofLane(`o.${queuedTurns} AND o.seq < q.seq`)})
+    AND EXISTS (SELECT 1 ${ofLane(`o.turn <= ${literal(State.waiting)} AND o.seq <> q.seq`)}))`
+  const { items, stoppedAt } = await walkQueue(context, part, { condition, lines: unfinishedLines }, range)
+  const rows = await operatorsReader(
+    context,
+  )(`SELECT seq, (SELECT COUNT(*) ${ofLane(`o.${queuedTurns}`)}) AS count
+    FROM ${queue} q WHERE ${isAmong('seq', items, ({ item }) => literal(item.seq))}`)
+  const heads = new Map((await withCounts(context, rows)).map(([item]) => [item.message.id, item]))
+  const held = items.flatMap(({ item: { id }, position }) => {
+    const item = heads.get(id)
+    return item === undefined ? [] : { item, position }
+  })
+  // A row can be deleted between the statements. The list must then not seem to be at its end.
+  return {
+    items: held,
+    stoppedAt: stoppedAt ?? (held.length < items.length ? items.at(-1)?.position : undefined),
+  }
+}
+
+/** The keys of a short queue are sorted by their beginning. */
+async function heldKeys(
+  context: Context,
+  { limit, after }: ListRange,
+): Promise<Listed<WorkItem & { count: number }>[]> {
   const { queue, message } = context.t
   const start = `LEFT(CAST(JSON_EXTRACT(CONVERT(metadata USING utf8mb4), '$.orderingKey') AS BINARY), 200)`
   const rest =
@@ -230,7 +300,7 @@ async function heldKeys(context: Context, { limit, after }: ListRange): ReturnTy
     JOIN ${queue} USING (seq) JOIN ${message} USING (id) WHERE ${allOf([rest])} ORDER BY start, held.lane LIMIT ${literal(limit)}`)
   return (await withCounts(context, lanes)).map(([item, row]) => ({
     item,
-    position: ['0', nameOrNull(row.start) ?? '', nameOrNull(row.lane) ?? ''],
+    position: [Part.whole, nameOrNull(row.start) ?? '', nameOrNull(row.lane) ?? ''],
   }))
 }
 

@@ -23,7 +23,8 @@ export const isBacklog = '(q.attempts > 0 or (q.due_at > now()) is not true)'
 /** SQL for `categoryOf`. */
 export const knownCategory: string = `case when x.category in (${failureCategories.map(literal).join(', ')}) then x.category else 'UNKNOWN' end`
 
-const queuedState = `case when ${isHeld} then 'leased' when q.attempts > 0 then 'retryScheduled' else 'awaiting' end`
+/** The state of a queue row. */
+export const queuedState: string = `case when ${isHeld} then 'leased' when q.attempts > 0 then 'retryScheduled' else 'awaiting' end`
 
 /** The state of a message. */
 export const stateOfMessage: string = `case when q.seq is not null then ${queuedState} when x.seq is not null then 'parked' else 'succeeded' end`

@@ -21,28 +21,39 @@ const front = '2500'
 /** About 20,000 rows. */
 const sampledPages = '1000'
 
-/** A subquery with rows of the queue, their `weight`, and `is_estimate` for those of a large kind. */
-export function weightedQueue(names: AxisNames): string {
-  const { axis, queue } = names
-  const columns = `q.seq, q.group_name, q.contract, q.tenant, q.line_tenant, q.lane, q.attempts, q.due_at, q.lease_expires_at${axis === 'inbox' ? ', q.lifetime' : ''}`
+/** The columns of a queue row `q` that the subqueries of this file have. */
+export function queueColumns({ axis }: AxisNames): string {
+  return `q.seq, q.group_name, q.contract, q.tenant, q.line_tenant, q.lane, q.attempts, q.due_at, q.lease_expires_at${axis === 'inbox' ? ', q.lifetime' : ''}`
+}
+
+/** A query for the first due and the first delayed rows of each line. `groups` is a query with the column `group_name`. */
+export function frontsOfLines(names: AxisNames, groups: string): string {
+  return ['<=', '>']
+    .map(
+      (
+        comparison,
+      ) => `select q.* from (${groups}) g, ${eachPriority}, lateral (select ${queueColumns(names)} from ${names.queue} q
+        where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${place} ${comparison} now()
+        order by ${lineOrder} limit ${front}) q`,
+    )
+    .join(' union all ')
+}
+
+/** A subquery with rows of the queue, their `weight`, and `is_estimate` for those of a large kind. `kinds` is a condition on the kinds `k` that it covers. */
+export function weightedQueue(names: AxisNames, kinds = 'true'): string {
+  const { queue } = names
+  const columns = queueColumns(names)
   const limit = String(exactlyCounted)
   const pages = `pg_relation_size(${literal(queue)}::regclass) / current_setting('block_size')::float8`
   const weight = `greatest(1, ${pages} / ${sampledPages})`
-  const frontOfLine = (
-    condition: string,
-  ): string => `select q.*, 1 from (select distinct group_name from large) g,
-      ${eachPriority}, lateral (select ${columns} from ${queue} q
-        where q.group_name = g.group_name and q.priority = p_priority and not q.is_asleep and ${condition}
-        order by ${lineOrder} limit ${front}) q`
   const isLarge = '(q.group_name, q.contract) in (select * from large)'
   return `(with recursive ${kindsInQueue(names)},
-    oldest as materialized (select q.* from k, lateral (
+    oldest as materialized (select q.* from (select * from k where ${kinds} offset 0) k, lateral (
       select ${columns} from ${queue} q where ${isOfKind} order by ${orderInKind} limit ${limit} + 1) q),
     large as materialized (select group_name, contract from oldest group by 1, 2 having count(*) > ${limit})
     select distinct on (q.seq) q.*, ${isLarge} as is_estimate from (
       select q.*, 1::float8 as weight from oldest q
-      union all ${frontOfLine(`${place} <= now()`)}
-      union all ${frontOfLine(`${place} > now()`)}
+      union all select f.*, 1 from (${frontsOfLines(names, 'select distinct group_name from large')}) f
       union all select ${columns}, (select ${weight}) from ${queue} q tablesample system (100 / ${weight}) repeatable (0)
         where exists (select from large) and ${isLarge}) q
     order by q.seq, q.weight)`

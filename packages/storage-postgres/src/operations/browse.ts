@@ -1,5 +1,22 @@
-import type { CurrentStep, WorkCount, WorkFilter, WorkItem, WorkStore, Timing } from '@litebus/core/adapter'
-import { isLookup, isStorableText, keyParked, defaultGroup, selectionOfWork } from '@litebus/core/internal'
+import type {
+  CurrentStep,
+  WorkCount,
+  WorkFilter,
+  WorkItem,
+  WorkStore,
+  Timing,
+  StepLoad,
+  ListRange,
+} from '@litebus/core/adapter'
+import {
+  isLookup,
+  isStorableText,
+  keyParked,
+  defaultGroup,
+  selectionOfWork,
+  exactlyCounted,
+  cancelledByOperator,
+} from '@litebus/core/internal'
 import {
   currentStepOf,
   isBacklog,
@@ -8,6 +25,7 @@ import {
   selectionSql,
   waitMsOf,
   type SelectionSql,
+  queuedState,
 } from '../admin/selection-sql.ts'
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { blockingLetters, rowsOfLane, selectsLanes } from '../schema/current/function-parts.ts'
@@ -21,9 +39,14 @@ import { eachPriority, storedGroup } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
 import { readOutcomes } from './outcomes.ts'
 import { milliseconds } from '../sql/time-sql.ts'
+import { Part, hasAtMost, walkQueue } from './queue-walk.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
 const examined = '500'
+/** Up to this many rows with an ordering key, the held keys are listed at once, and in the order of their keys. */
+const mostKeyed = 5000
+/** A kind is left out of the counts of steps if none of this many of its oldest rows has a step. */
+const probedForSteps = '2000'
 const readyAt = `coalesce(q.lease_expires_at, greatest(q.queued_at, q.due_at), m.created_at)`
 
 const firstOfLane = ({ queue }: AxisNames, lane: string): string =>
@@ -47,6 +70,8 @@ export function createBrowsing(
   | 'countRetryingSteps'
   | 'loads'
   | 'heldKeys'
+  | 'attempted'
+  | 'stepLoads'
   | 'front'
   | 'behindWorkflows'
 > {
@@ -134,8 +159,34 @@ export function createBrowsing(
         ...(isEstimate === 'true' && { isEstimate: true }),
       }))
     },
-    async heldKeys(axis, { limit, after }) {
+    async attempted(axis, { state, group }, range) {
+      if (!isStorableText(group ?? '')) return { items: [] }
+      const isLong =
+        range.after === undefined && !(await hasAtMost(byIndex, names[axis], exactlyCounted, group))
+      const condition = `${queuedState} in (${state.map(literal).join(', ')})`
+      return walkQueue(
+        byIndex,
+        names[axis],
+        { condition, group, start: isLong ? Part.fronts : Part.whole },
+        range,
+      )
+    },
+    async stepLoads() {
+      const rows = await read(stepLoadsSql(names.inbox), [])
+      return rows.map(([contract, step, state, isRetrying, count, isEstimate]) => ({
+        contract: String(contract),
+        step: String(step),
+        state: state as StepLoad['state'],
+        isRetrying: isRetrying === 'true',
+        count: Number(count),
+        ...(isEstimate === 'true' && { isEstimate: true }),
+      }))
+    },
+    async heldKeys(axis, range) {
+      const { limit, after } = range
       const { queue, dead } = names[axis]
+      const isLong = after === undefined ? await hasManyKeyed(byIndex, names[axis]) : after[0] !== Part.whole
+      if (isLong) return walkHeldKeys(byIndex, names[axis], range)
       const keys = (condition: string, least: string): string =>
         `(select q.lane, min(q.seq) as seq, count(*) as n from ${queue} q where q.lane > $1::text and ${condition}
           group by q.lane having count(*) >= ${least} order by q.lane limit $2::integer)`
@@ -145,10 +196,12 @@ export function createBrowsing(
         order: 'q.lane',
       })
       // A lane can be longer than one text of a cursor.
-      return found.map(({ item, count, lane }) => ({
-        item: { ...item, count },
-        position: ['0', ...(lane.match(/.{1,500}/gsu) ?? [])],
-      }))
+      return {
+        items: found.map(({ item, count, lane }) => ({
+          item: { ...item, count },
+          position: [Part.whole, ...(lane.match(/.{1,500}/gsu) ?? [])],
+        })),
+      }
     },
     async behindWorkflows() {
       const chosen = behindWorkflowsSql(names.inbox)
@@ -165,6 +218,55 @@ export function createBrowsing(
       return found.map(({ item, count }) => ({ ...item, count }))
     },
   }
+}
+
+async function hasManyKeyed(read: Run, { queue }: AxisNames): Promise<boolean> {
+  const rows = await read(
+    `select q.lane from ${queue} q where q.lane > '' order by q.lane offset ${String(mostKeyed)} limit 1`,
+    [],
+  )
+  return rows.length > 0
+}
+
+async function walkHeldKeys(
+  read: Run,
+  names: AxisNames,
+  range: ListRange,
+): ReturnType<WorkStore['heldKeys']> {
+  const { queue } = names
+  const hasSuccessor = `exists (select from (select q.lane, q.seq offset 0) w, lateral (
+    select from ${queue} q where ${rowsOfLane('w.lane', 'w.seq + 1')} order by q.lane, q.seq limit 1) b)`
+  const condition = `case when q.lane is null then false
+    when ${hasSuccessor} or exists (${blockingLetters(names, 'q.lane')} offset 0) then q.seq = ${firstOfLane(names, 'q.lane')} end`
+  const { items, stoppedAt } = await walkQueue(read, names, { condition, start: Part.fronts }, range)
+  const found = await readItems(read, names, {
+    chosen: `select w.seq, (select count(*) from ${queue} q where ${rowsOfLane('w.lane', '0')}) as n
+      from ${queue} w where w.seq = any ($1::bigint[])`,
+    values: [items.map(({ item }) => item.seq)],
+    order: 'c.seq',
+  })
+  const heads = new Map(found.map(({ seq, item, count }) => [seq, { ...item, count }]))
+  const held = items.flatMap(({ item: { seq }, position }) => {
+    const item = heads.get(seq)
+    return item === undefined ? [] : { item, position }
+  })
+  // A row can end between the two statements. The list must then not seem to be at its end.
+  return {
+    items: held,
+    stoppedAt: stoppedAt ?? (held.length < items.length ? items.at(-1)?.position : undefined),
+  }
+}
+
+function stepLoadsSql(names: AxisNames): string {
+  const { queue, dead, message } = names
+  const withStep = (alias: string): string => `lateral (select m.contract_name, m.step_name, m.step_activity
+    from ${message} m where m.seq = ${alias}.seq and m.step_name is not null offset 0) m`
+  const hasSteps = `exists (select from (select q.seq from ${queue} q where ${isOfKind}
+    order by ${orderInKind} limit ${probedForSteps}) q, ${withStep('q')})`
+  return `select contract_name, step_name, state, (step_activity = 'retry')::text, sum(weight)::bigint::text, bool_or(is_estimate)::text
+    from (select m.*, ${queuedState} as state, q.weight, q.is_estimate from ${weightedQueue(names, hasSteps)} q, ${withStep('q')}
+      union all select m.*, 'parked', 1, false from ${dead} x, ${withStep('x')} where x.code <> ${literal(cancelledByOperator.code)}) r
+    group by 1, 2, 3, 4 order by sum(weight) desc limit 5000`
 }
 
 /** The condition for the kinds `k` that can have the rows of a filter. Undefined if their index is not the best way to them. */

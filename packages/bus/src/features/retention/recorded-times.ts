@@ -3,6 +3,7 @@ import type { StreamNotes } from '@litebus/core/adapter'
 import { readRetention } from '@litebus/core/internal'
 import { readRecordedRetention, retentionNotePrefix } from '@litebus/processing/internal'
 import type { Task } from '../../background/tasks.ts'
+import { type BusRetention } from '../../plan/bus-options.ts'
 
 /** How long payloads and identities are kept. */
 export type Times = Required<Omit<RetentionRequest, 'limit'>>
@@ -16,9 +17,10 @@ export const forever: number = Number.MAX_SAFE_INTEGER
 const facts = ['retentionMs', 'dedupRetentionMs'] as const
 
 /** The times of a `retention` option. */
-export function timesOf(retention: RetentionRequest | boolean = false): Times {
+export function timesOf(retention: BusRetention | boolean = false): Times {
   if (retention === false) return { retentionMs: forever, dedupRetentionMs: forever }
-  const { retentionMs, dedupRetentionMs } = readRetention(retention === true ? {} : retention)
+  const { deadLetterMs: _, ...ofStore } = retention === true ? {} : retention
+  const { retentionMs, dedupRetentionMs } = readRetention(ofStore)
   return { retentionMs, dedupRetentionMs }
 }
 

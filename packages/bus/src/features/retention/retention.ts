@@ -13,6 +13,7 @@ import {
   type Times,
   type TimesByScope,
 } from './recorded-times.ts'
+import { expiryTasks } from './dead-letters.ts'
 
 /**
  * How long a new bus is assumed to be a short-lived script. A bus counts as a script if it calls `drain`. A new bus
@@ -62,6 +63,7 @@ export function createRetention<TTransaction>(
     tasks: [
       recordingTask(own, storage.streams),
       ...axes.map((axis) => deletionTask(axis, own, plan, { logger, elsewhere })),
+      ...expiryTasks(plan, axes),
     ],
     describe: () => ({ ...longestRetention(plan), deletesFrom }),
   }
