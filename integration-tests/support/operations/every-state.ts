@@ -24,7 +24,7 @@ export async function openEveryState(kind: DatabaseKind, more: Partial<BusOption
     if (fate === 'retries') throw new Error('answered 503')
     return fate === 'fails' ? reject({ code: 'DECLINED' }) : undefined
   }
-  const backoff = { initialDelayMs: hourMs, maxDelayMs: hourMs }
+  const backoff = { initialDelayMs: hourMs, maxDelayMs: hourMs, jitter: 'none' } as const
   const handlers = [
     defineHandler({ contract: mail, backoff, handle: call }),
     defineWorkflow({

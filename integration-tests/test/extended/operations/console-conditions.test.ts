@@ -1,6 +1,6 @@
 /* The actions of the console during an outage, with encryption, on partitions and beside another service. */
 import { expect, it } from '@jest/globals'
-import { defineHandler, reject, silentLogger } from '@litebus/core'
+import { defineHandler, reject, silentLogger, defineJob } from '@litebus/core'
 import { createOperations, type OperationsStorage } from '@litebus/operations'
 import { openConsole, startService, urlIn } from '../../../../packages/console/test/arrange.ts'
 import { mail, openEveryState } from '../../../support/operations/every-state.ts'
@@ -53,16 +53,17 @@ it('finishes an action that an outage has interrupted, if its form is submitted 
 
 it('searches, corrects and redrives encrypted payloads, and shows them and their output only with the key', async () => {
   await using billing = await openBilling(databaseKind)
+  const letter = defineJob<{ to: string }>({ name: 'letter', version: 1 })
   const handled: string[] = []
   const handler = defineHandler({
-    contract: mail,
-    handle(address, { reportOutput }) {
+    contract: letter,
+    handle({ to: address }, { reportOutput }) {
       reportOutput(`sending to ${address}`)
       return address === secret ? reject({ code: 'UNKNOWN_ADDRESS' }) : void handled.push(address)
     },
   })
   const bus = await billing.start({ handlers: [handler], encryption })
-  const { id } = await bus.send(mail, secret)
+  const { id } = await bus.send(letter, { to: secret })
   await using withKey = openConsole({ storage: billing.storage, encryption })
   await using withoutKey = openConsole({ storage: billing.storage })
   await withKey.shows('?page=messages&state=parked', 'UNKNOWN_ADDRESS')
@@ -71,12 +72,12 @@ it('searches, corrects and redrives encrypted payloads, and shows them and their
   expect(await withKey.text(details)).toContain(`sending to ${secret}`)
   for (const page of [details, `?page=payload&axis=inbox&id=${id}`, `?page=redrive&id=${id}`])
     expect(await withoutKey.text(page)).not.toContain(secret)
-  const search = `?page=purge&state=parked&payload=${encodeURIComponent(secret)}`
+  const search = `?page=purge&state=parked&payload=${encodeURIComponent(`to=${secret}`)}`
   expect(await withKey.text(search)).toContain('1 message would be deleted')
   expect(await withoutKey.text(search)).toMatch(/0 messages would be deleted.*encryption key: 1/u)
 
   const corrected = await withKey.post(await withKey.action(`?page=correct&axis=inbox&id=${id}`), {
-    body: '"ada@example.com"',
+    body: '{ "to": "ada@example.com" }',
     reason: 'typo',
   })
   expect(corrected.status).toBe(303)

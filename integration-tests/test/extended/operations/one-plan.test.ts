@@ -1,6 +1,6 @@
 /* The API, the CLI and the console offer the same actions, and their plan, result, audit and stored rows agree. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { selectedIn, sumOfEffects, uuidV7 } from '@litebus/core/internal'
+import { selectedIn, sumOfEffects, uuidV7, effectsOfBatches } from '@litebus/core/internal'
 import type { Action, ActionPlan, Effects, MessageAction, MessageSelection, State } from '@litebus/operations'
 import { cliWords } from '../../../../packages/cli/src/words.ts'
 import { selectionUrl } from '../../../../packages/console/src/actions/selection.ts'
@@ -16,6 +16,7 @@ import {
 import { relativesOf } from '../../../support/operations/notes.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
+import { by } from '../../../support/operations/in-memory.ts'
 
 const hourMs = 3_600_000
 const tools = ['API', 'CLI', 'console'] as const
@@ -56,17 +57,16 @@ async function rowsOf(correlationId: string): Promise<Map<string, string>> {
 async function auditOf(reason: string): Promise<{ ids: string[]; effects: Effects }> {
   const { operations, storage } = service
   const entries = (await operations.auditLog({ limit: 50 })).items.filter((one) => one.reason === reason)
-  const [ids, actionIds] = [new Set<string>(), new Set<string>()]
-  for (const entry of entries) {
-    if ('messageIds' in entry) for (const id of entry.messageIds) ids.add(id)
-    const actionId =
-      'messageIds' in entry ? entry.actionId : 'redriveId' in entry ? entry.redriveId : undefined
-    if (actionId !== undefined) actionIds.add(actionId)
-    if ('redriveId' in entry)
+  const [ids, effects] = [new Set<string>(), new Array<Effects>()]
+  for (const entry of entries)
+    if ('messageIds' in entry) {
+      for (const id of entry.messageIds) ids.add(id)
+      effects.push(effectsOfBatches([{ ...entry, count: entry.messageIds.length }]) ?? {})
+    } else if ('redriveId' in entry) {
       for await (const { messageId } of storage.redriveAudit.read({ redriveId: entry.redriveId }))
         if (messageId !== undefined) ids.add(messageId)
-  }
-  const effects = await Promise.all([...actionIds].map(async (id) => (await operations.effectsOf(id)) ?? {}))
+      effects.push((await operations.effectsOf(entry.redriveId)) ?? {})
+    }
   return { ids: [...ids].sort(), effects: sumOfEffects(effects) }
 }
 
@@ -247,6 +247,8 @@ describe(`a message in ${databaseKind}`, () => {
         for (const [index, name] of allowedActions.entries()) {
           expect(page).toContain(`?page=${name.replace('FromStep', '')}`)
           const { id, correlationId } = await arrange()
+          // A redrive waits for its outcome, and so for the children of a workflow.
+          if (name === 'redrive') await service.operations.act({ action: 'runNow', causationId: id }, by)
           const request = await withChoice(requestOf(name, id, steps[0]?.name ?? ''))
           await check(tools[(turn + index) % tools.length] ?? 'API', request, correlationId)
         }

@@ -236,7 +236,7 @@ it('every suggested command runs as it is printed', async () => {
     expect({ line, code, err }).toMatchObject({
       line,
       code: name === 'doctor' ? 3 : 0,
-      err: expect.not.stringMatching(/Warning(?!: cancelled messages that run again)|matches/u),
+      err: expect.not.stringMatching(/Warning|matches/u),
     })
     names.add(name)
     for (const [found] of `${out}\n${err}`.matchAll(/litebus .*?(?=[.,] |\.?$)/gmu))

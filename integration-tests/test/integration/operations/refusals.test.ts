@@ -66,7 +66,7 @@ it('redrives a skipped dead letter only on request, and names each id that selec
   expect(shipped.toSorted()).toEqual(['listed', 'other'])
   expect((await service.operations.audit()).items[0]).toMatchObject({
     reason: 'test',
-    subject: expect.stringContaining('contracts ["job"]'),
+    subject: expect.stringContaining('contract "job"'),
   })
   expect((await redrive('--why', 'set-aside', '--all')).code).toBe(0)
   await reach(byHand, { state: 'succeeded' })

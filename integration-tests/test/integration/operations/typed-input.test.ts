@@ -14,8 +14,10 @@ const hour = 60 * minute
 const access = { principal: 'on-call', credentials: { application: ['app'] }, logger }
 
 describe('the plan of an extra run of a schedule', () => {
-  const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) =>
-    textOf(await operations.preview({ action: 'runSchedule', name: 'payout' }))
+  const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) => {
+    const plan = await operations.preview({ action: 'runSchedule', name: 'payout' })
+    return textOf(plan) + (plan.refusal === undefined ? '' : '\nrefused')
+  }
   const schedules = (cron: string) => [
     { name: 'payout', contract: job, cron, missed: 'all' as const, timeZone: 'UTC', message: () => 'payout' },
   ]
@@ -31,12 +33,12 @@ describe('the plan of an extra run of a schedule', () => {
     )
     await service.clock.advance(2 * hour)
     expect(await notesOf(service)).toMatch(
-      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*refused: .*it has run within/u,
+      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*it has run within.*\nrefused/u,
     )
     await service.clock.advance(24 * hour)
     expect(await notesOf(service)).not.toContain('refused')
     await service.operations.act({ action: 'runSchedule', name: 'payout' }, by)
-    expect(await notesOf(service)).toMatch(/refused: .*an extra run has been requested already/u)
+    expect(await notesOf(service)).toMatch(/an extra run has been requested already.*\nrefused/u)
   })
 
   it('is refused after a tick that was caught up', async () => {
@@ -46,7 +48,7 @@ describe('the plan of an extra run of a schedule', () => {
     await Promise.all([service.bus.stop(), service.clock.advance(3 * hour)])
     const restarted = await service.another(options)
     await service.clock.advance(minute)
-    expect(await notesOf(service)).toContain('found that its last tick was missed, and has been caught up')
+    expect(await notesOf(service)).toMatch(/its last tick was missed, and has been caught up.*\nrefused/u)
     await Promise.all([restarted.stop(), service.clock.advance(minute)])
   })
 })

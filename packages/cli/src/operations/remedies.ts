@@ -103,11 +103,8 @@ export function offersRedrive({ message, allowedActions }: Subject): boolean {
 function repairsOf(letter: Subject, scope: Flags): string[] {
   const { message, reason, rerunFrom, timedOutWait } = letter
   const repair = repairOf(message, rerunFrom)
-  // A command that is pasted without reading must not undo a cancellation, so this one only prints its plan.
-  if (repair === 'none')
-    return letter.allowedActions.includes('redrive')
-      ? [planLine('dead-letters redrive', undefined, { message: message.id }, scope)]
-      : []
+  // A command that is pasted without reading must not undo a cancellation.
+  if (repair === 'none') return []
   // Its key or its saga has gone on without a dead letter that is set aside.
   const redrive =
     reason?.detail === 'setAside'

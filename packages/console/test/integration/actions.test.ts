@@ -187,6 +187,6 @@ it('keeps every filter of a list in its action', async () => {
   const confirmation = [await action(preview), { reason: 'obsolete', count: '2' }] as const
   expect((await viewer.post(...confirmation)).status).toBe(403)
   await post(...confirmation)
-  expect(await text('?page=audit&action=purge&actor=on-call')).toContain('2 inbox messages')
+  expect(await text('?page=audit&action=purge&actor=on-call')).toContain('2 messages deleted')
   expect(await text('?page=audit&action=cancel')).toContain('No entry matches')
 })

@@ -185,7 +185,7 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
   )
   const ofList = urlIn(await html(choice), /href="([^"]*from-step=reserve[^"]*)"/u)
   for (const plan of [widened, ofList])
-    expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
+    expect(await text(plan)).toMatch(/2 workflows would be rerun from that step(?!.*--)/u)
   expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
 
   const list = urlIn(await html('?page=workflows'), /href="([^"]*activity=retry[^"]*)"/u)
