@@ -84,7 +84,7 @@ test('a signal reaches a selection in all partitions, and show tells how to repl
     `litebus rerun ${id} --from-step payment --renew payment --send-nothing`,
   )
   await shop.run(
-    'litebus rerun --contract checkout --state retrying --from-step payment --alone --renew payment --all --reason unfit --confirm 2',
+    'litebus rerun --contract checkout --state dead-letter --from-step payment --alone --renew payment --all --reason unfit --confirm 2',
   )
   await bus.drain()
   expect((await signal(2)).out).toContain('2 signals sent')

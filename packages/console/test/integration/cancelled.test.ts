@@ -45,7 +45,7 @@ describe.each(storageKinds)('cancelled jobs in %s', (kind) => {
       expect(await text(`?minutes=${minutes}`)).toMatch(/Dead letters 0 Cancelled, \d+ min 5 .* cancelled /u)
   })
 
-  it('offer a redrive by their ids, and are left out by a redrive of all dead letters', async () => {
+  it('offer a redrive on their own page, and are left out by a redrive of all dead letters', async () => {
     await using service = await start()
     const { bus } = service
     const failing = await service.start(-1, { orderingKey: 'a' })
@@ -56,10 +56,10 @@ describe.each(storageKinds)('cancelled jobs in %s', (kind) => {
     await service.act({ action: 'cancel', ids: [unstarted.id] })
 
     const { html, text } = openConsole({ storage: bus.storage })
-    for (const { id } of [failing, unstarted])
-      expect(await html(`?page=message&axis=inbox&id=${id}`)).toMatch(
-        new RegExp(`page=redrive[^"]*id=${id}`, 'u'),
-      )
+    expect(await html(`?page=message&axis=inbox&id=${failing.id}`)).toMatch(/page=redrive[^"]*key=a/u)
+    expect(await html(`?page=message&axis=inbox&id=${unstarted.id}`)).toMatch(
+      new RegExp(`page=redrive[^"]*id=${unstarted.id}`, 'u'),
+    )
     expect(await html(`?page=message&axis=inbox&id=${behind.id}`)).not.toMatch(/page=redrive[^"]*id=/u)
     expect(await text('?page=redrive&state=parked')).not.toContain(unstarted.id)
     expect(await text('?page=redrive&state=cancelled')).toContain('1 dead letter would be redriven')

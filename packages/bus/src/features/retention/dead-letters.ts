@@ -6,6 +6,7 @@ import { expiryNotePrefix, readOverdue } from '@litebus/processing/internal'
 import { retentionTask, type Task } from '../../background/tasks.ts'
 import type { WorkerOptions } from '../../plan/bus-options.ts'
 import type { BusPlan } from '../../plan/plan.ts'
+import { serviceGroup } from '../../send/route.ts'
 
 /** The dead letters that one transaction deletes. */
 const portion = 500
@@ -29,7 +30,12 @@ export function expiryTasks<TTransaction>(plan: BusPlan<TTransaction>, axes: rea
       option: setsRetention ? `groups.${name}` : 'worker',
       options: own,
     })),
-    { axis: 'outbox', group: defaultGroup, option: 'relay', options: options.relay ?? {} },
+    ...[defaultGroup, serviceGroup].map((group) => ({
+      axis: 'outbox' as const,
+      group,
+      option: 'relay',
+      options: options.relay ?? {},
+    })),
   ]
   return scopes
     .filter(({ axis }) => axes.includes(axis) && !options.sendOnly)
