@@ -38,6 +38,8 @@ it('lists each message of a long queue once, the front first, and says where it 
   const running = await send('succeeds', 'd')
   await storage.inbox.lease({ owner: 'busy', limit: 1, leaseMs: 10 * minuteMs, maxAttempts: 9 })
   await send('succeeds', 'd')
+  // A test bus also records each message in its outbox.
+  await operations.act({ action: 'purge', axis: 'outbox', contract: 'mail' }, by)
 
   expect((await operations.messages({ state: 'leased' })).items).toMatchObject([{ message: { id: running } }])
   const lists = {

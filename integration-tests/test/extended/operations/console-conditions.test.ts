@@ -76,7 +76,9 @@ it('searches, corrects and redrives encrypted payloads, and shows them and their
   expect(await withKey.text(search)).toContain('1 message would be deleted')
   expect(await withoutKey.text(search)).toMatch(/0 messages would be deleted.*encryption key: 1/u)
 
-  const corrected = await withKey.post(await withKey.action(`?page=correct&axis=inbox&id=${id}`), {
+  const correction = `?page=correct&axis=inbox&id=${id}`
+  const corrected = await withKey.post(correction, {
+    digest: urlIn(await withKey.html(correction), /name="digest" value="(\w+)"/u),
     body: '{ "to": "ada@example.com" }',
     reason: 'typo',
   })

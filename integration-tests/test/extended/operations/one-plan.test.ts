@@ -20,14 +20,7 @@ import { by } from '../../../support/operations/in-memory.ts'
 
 const hourMs = 3_600_000
 const tools = ['API', 'CLI', 'console'] as const
-const allStates: readonly State[] = [
-  'awaiting',
-  'leased',
-  'retryScheduled',
-  'parked',
-  'cancelled',
-  'succeeded',
-]
+const allStates = ['awaiting', 'leased', 'retryScheduled', 'parked', 'succeeded'] as const
 
 let service: EveryState
 beforeAll(async () => {
@@ -44,11 +37,12 @@ interface Request {
 
 /** What is stored of the messages with a correlation id, by their ids. */
 async function rowsOf(correlationId: string): Promise<Map<string, string>> {
-  const { items } = await service.operations.messages({ correlationId, state: allStates, limit: 1000 })
+  const { work } = service.storage.operations
+  const rows = await work.browse('inbox', { correlationId, state: allStates }, { limit: 1000 })
   return new Map(
-    items.map(({ message: { id, state, failures, bytes, step }, reason }) => [
-      id,
-      JSON.stringify([state, failures.at(-1)?.code, bytes, step, reason?.code, reason?.isSkipped]),
+    rows.map(({ item: { message, readyMs = 0, isSetAside, workflow } }) => [
+      message.id,
+      JSON.stringify([message.state, message.failures, message.bytes, readyMs < 0, isSetAside, workflow]),
     ]),
   )
 }

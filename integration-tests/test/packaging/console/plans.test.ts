@@ -83,7 +83,7 @@ await describeWithServices('an action does what its page says', ['chromium'], (s
     expect(await page.locator('tbody tr').first().innerText()).toMatch(
       /1 message deleted.*cancelled too: 1/su,
     )
-    expect(await idsOf({ causationId: id, state: 'cancelled' })).toHaveLength(1)
+    expect(await idsOf({ causationId: id, outcome: 'cancelled' })).toHaveLength(1)
   })
 
   it('keeps a waiting message that has succeeded since the plan of its purge', async () => {
