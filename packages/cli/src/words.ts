@@ -1,4 +1,4 @@
-import { describeNote, type ActionPlan, type Note, type Words } from '@litebus/operations'
+import { describeNote, type ActionPlan, type Note, type Words, type ActionResult } from '@litebus/operations'
 import { apiWords } from '@litebus/operations/internal'
 
 /** How the CLI names choices and options in the sentences of the operations API. */
@@ -46,11 +46,11 @@ export function describeRefusal(refusal: Note): string {
 }
 
 /** A plan or a result for `--json`, with its notes and its refusal as sentences. */
-export function inSentences<T extends Pick<ActionPlan, 'notes' | 'omitted' | 'refusal'>>({
+export function inSentences({
   notes,
   omitted,
   refusal,
   ...others
-}: T): object {
+}: (ActionPlan | ActionResult) & Pick<ActionPlan, 'refusal'>): object {
   return { ...others, notes: [...notes, ...omitted].map(said), ...(refusal && { refusal: said(refusal) }) }
 }

@@ -58,7 +58,7 @@ async function auditOf(reason: string): Promise<{ ids: string[]; effects: Effect
       effects.push(effectsOfBatches([{ ...entry, count: entry.messageIds.length }]) ?? {})
     } else if ('redriveId' in entry) {
       for await (const { messageId } of storage.redriveAudit.read({ redriveId: entry.redriveId }))
-        if (messageId !== undefined) ids.add(messageId)
+        ids.add(messageId)
       effects.push((await operations.effectsOf(entry.redriveId)) ?? {})
     }
   return { ids: [...ids].sort(), effects: sumOfEffects(effects) }
@@ -223,7 +223,7 @@ describe(`a message in ${databaseKind}`, () => {
 
   it.each(Object.entries(situations))('that %s is offered only actions that have an effect', (_, create) =>
     fc.assert(
-      fc.asyncProperty(fc.nat(), fc.boolean(), fc.boolean(), async (turn, hasKey, hasTenant) => {
+      fc.property(fc.nat(), fc.boolean(), fc.boolean(), async (turn, hasKey, hasTenant) => {
         const arrange = async () => {
           const correlationId = uuidV7()
           const options = {

@@ -49,13 +49,13 @@ async function open(kind: StorageKind) {
     operations,
     deadLetters,
     /** The correlation id names the message. */
-    async send(contract: typeof mail, fate: string, correlationId: string, more = {}) {
+    async send(this: void, contract: typeof mail, fate: string, correlationId: string, more = {}) {
       const { id } = await bus.send(contract, fate, { correlationId, ...more })
       await bus.drain()
       return id
     },
     /** Returns the dead letters that remain. */
-    async retain(more: Partial<BusOptions<unknown>>) {
+    async retain(this: void, more: Partial<BusOptions<unknown>>) {
       const started = Date.now()
       await until(() => Date.now() > started + 5)
       await using next = busWith(more)

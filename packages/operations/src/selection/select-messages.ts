@@ -173,12 +173,8 @@ export async function countMessages(
   const parked = by === 'state' ? counts.find(({ name }) => name === 'parked')?.count : undefined
   if (parked === undefined || criteria.parked === 'failed') return counts
   // A store counts cancelled messages as dead letters.
-  const [{ count = 0 } = {}] = await countBy(
-    context,
-    axis,
-    { ...criteria, state: 'parked', parked: 'cancelled' },
-    by,
-  )
+  const [cancelled] = await countBy(context, axis, { ...criteria, state: 'parked', parked: 'cancelled' }, by)
+  const count = cancelled?.count ?? 0
   const moved = [
     { name: 'parked', count: -count },
     { name: 'cancelled', count },

@@ -19,7 +19,8 @@ const facts = ['retentionMs', 'dedupRetentionMs'] as const
 /** The times of a `retention` option. */
 export function timesOf(retention: BusRetention | boolean = false): Times {
   if (retention === false) return { retentionMs: forever, dedupRetentionMs: forever }
-  const { deadLetterMs: _, ...ofStore } = retention === true ? {} : retention
+  const ofStore = { ...(retention !== true && retention) }
+  delete ofStore.deadLetterMs
   const { retentionMs, dedupRetentionMs } = readRetention(ofStore)
   return { retentionMs, dedupRetentionMs }
 }
