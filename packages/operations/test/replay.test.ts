@@ -120,7 +120,7 @@ it('refuses a replay without a receiver, or to a name that only resembles a know
     operations.replay({ ...request, toAll: false, services: ['billing'], ...more })
   await expect(replay({})).rejects.toThrow('Who should get the replay?')
   for (const to of ['biling', 'billnig', 'billings', 'billong'])
-    await expect(replay({ to })).rejects.toThrow(`found ${to}, which resembles billing`)
+    await expect(replay({ to })).rejects.toThrow(`${to} is not known, and resembles billing`)
   expect((await operations.auditLog()).items).toEqual([])
   expect((await operations.planReplay({ to: 'search' })).warnings[0]).toContain('search cannot be checked')
   for (const more of [{ to: 'billing' }, { to: 'search' }, { to: 'billings', asTyped: true }])

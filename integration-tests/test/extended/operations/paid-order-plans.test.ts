@@ -52,7 +52,9 @@ describe('plans and refusals, which change no order', () => {
     '%s warns of the charge of a dead letter, also if its answer was lost',
     async (command) => {
       const plan = `litebus ${command} --dry-run`
-      expect(await shop.run(plan, 'failed')).toMatch(/Finished steps that nothing will undo: .*"charge"/u)
+      expect(await shop.run(plan, 'failed')).toMatch(
+        /^Warning: [Ff]inished steps that nothing will undo: .*"charge"/mu,
+      )
       expect(await shop.run(plan, 'compensated-lost')).toContain('which nothing will undo: "charge" (1)')
     },
   )

@@ -16,7 +16,7 @@ import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased
 import { endNotes } from './fallout.ts'
 import { askFamilies } from './family.ts'
 import { noteOn } from '../notes/note.ts'
-import { describeNote } from '../notes/describe.ts'
+import { sentenceOf } from '../notes/describe.ts'
 
 /** The results of erased children in one step. */
 interface Copies {
@@ -101,7 +101,7 @@ export async function erasedFamilies(
       ),
       ...noteOn('parentsKeepErasedResult', copies.map(({ parent }) => parent).filter(canRun)),
     ]
-      .map((one) => describeNote(one, context.words))
+      .map((one) => sentenceOf(one, context.words))
       .concat(found.some(({ more }) => more.length > 0) ? [partialWarning] : []),
   }
 }

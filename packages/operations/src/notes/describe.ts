@@ -74,9 +74,16 @@ export function partsOfNote(note: Note, words: Words): NoteParts {
 
 /** Puts a note into words: by default into those of this API, which name its options. */
 export function describeNote(note: Note, words: Words = apiWords): string {
-  const { subject, details, isWarning, isCounted } = partsOfNote(note, words)
-  const text = subject === undefined ? details : `${subject}${isCounted ? '.' : ':'} ${details}`.trimEnd()
-  return isWarning ? `Warning: ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text
+  const text = sentenceOf(note, words)
+  return wordingOf(note).warning === undefined
+    ? text
+    : `Warning: ${text.charAt(0).toLowerCase()}${text.slice(1)}`
+}
+
+/** Like `describeNote`, for a list in which every note is a warning. */
+export function sentenceOf(note: Note, words: Words = apiWords): string {
+  const { subject, details, isCounted } = partsOfNote(note, words)
+  return subject === undefined ? details : `${subject}${isCounted ? '.' : ':'} ${details}`.trimEnd()
 }
 
 /** The choices that the sentences of some notes name. */
