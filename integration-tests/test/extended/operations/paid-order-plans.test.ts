@@ -52,7 +52,9 @@ describe('plans and refusals, which change no order', () => {
     '%s warns of the charge of a dead letter, also if its answer was lost',
     async (command) => {
       const plan = `litebus ${command} --dry-run`
-      expect(await shop.run(plan, 'failed')).toMatch(/Finished steps that nothing will undo: .*"charge"/u)
+      expect(await shop.run(plan, 'failed')).toMatch(
+        /^Warning: [Ff]inished steps that nothing will undo: .*"charge"/mu,
+      )
       expect(await shop.run(plan, 'compensated-lost')).toContain('which nothing will undo: "charge" (1)')
     },
   )
@@ -83,7 +85,7 @@ describe('plans and refusals, which change no order', () => {
     expect(kept).not.toContain('charged again')
     expect(kept).toMatch(/keep their stepId.*"charge" \(1\).*After a refund, the order would go on unpaid/u)
     expect(await plan('--renew chrage --reason typo')).toMatch(
-      /^exit 2\n.*expected a repeated step "chrage"/su,
+      /^exit 2\n.*has a repeated step "chrage" to renew/su,
     )
     const { steps = [] } = (await shop.operations.message('inbox', shop.idOf('sleeping'))) ?? {}
     expect(steps.filter(({ attempts }) => attempts !== undefined)).toEqual([])

@@ -1,7 +1,8 @@
 import type { ListPosition, MessageChange, ServiceChange, WorkItem, WorkStore } from '@litebus/core/adapter'
+import { selectedIn, sumOfEffects } from '@litebus/core/internal'
 import { combineErasure } from './erasure.ts'
 import type { FanOut } from './fan-out.ts'
-import { readMerged } from './lists.ts'
+import { readMerged, readMergedPart, timeOfId } from './lists.ts'
 import { added, labelled, largestCounts, mergeBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
 import type { OperationsStorage } from '../storage.ts'
@@ -52,8 +53,19 @@ export function combineWork(
           tenants: largestCounts([a.tenants, b.tenants], 5),
         }),
       ),
+    stepLoads: async () =>
+      mergeBy(
+        await stores.read((store) => store.stepLoads()),
+        ({ contract, step, state, isRetrying }) => [contract, step, state, isRetrying],
+        (a, b) => added(a, b, ['count']),
+      ),
+    attempted: (axis, filter, range) =>
+      readMergedPart(stores, range, {
+        read: (store, part) => store.attempted(axis, filter, part),
+        rank: timeOfId,
+      }),
     heldKeys: (axis, range) =>
-      readMerged(stores, range, {
+      readMergedPart(stores, range, {
         read: (store, part) => store.heldKeys(axis, part),
         rank: () => 0,
         label: labelItem,
@@ -77,12 +89,19 @@ export function combineWork(
       return (await targetsOf(change).all((store) => store.preview(change))).reduce((a, b) => a + b)
     },
     // The partitions follow each other. A position is the index of one, and the position within it.
-    async changeMessages(change, note, { limit, after: position }) {
+    async changeMessages(change, note, { limit, after: position, total }) {
       const [index = '0', first, ...rest]: readonly string[] = position ?? []
       const after: ListPosition | undefined = first === undefined ? undefined : [first, ...rest]
-      const [changed] = await stores
-        .within(String(stores.names[Number(index)]))
-        .all((store) => store.changeMessages(change, note, { limit, after }))
+      const own = String(stores.names[Number(index)])
+      const { actionId } = note
+      const ofOthers =
+        total === undefined || actionId === undefined
+          ? []
+          : await stores.all(async (store, name) =>
+              name === own ? {} : ((await store.effectsOf(actionId)) ?? {}),
+            )
+      const range = { limit, after, total: total && total - selectedIn(sumOfEffects(ofOthers)) }
+      const [changed] = await stores.within(own).all((store) => store.changeMessages(change, note, range))
       const { next, ...result } = changed ?? { ids: [] }
       if (next !== undefined) return { ...result, next: [index, ...next] }
       return {
@@ -99,6 +118,13 @@ export function combineWork(
         read: (store, part) => store.wholeActions(part),
         rank: newestFirst,
       }),
+    async effectsOf(actionId) {
+      const found = (await stores.all((store) => store.effectsOf(actionId))).filter(
+        (one) => one !== undefined,
+      )
+      return found.length === 0 ? undefined : sumOfEffects(found)
+    },
+    changedBy: async (actionId) => (await stores.all((store) => store.changedBy(actionId))).flat(),
     originalBody: async (axis, id) =>
       (await stores.read((store) => store.originalBody(axis, id))).find(Boolean),
     record: async (axis) => (await stores.all((store) => store.record(axis))).includes(true),

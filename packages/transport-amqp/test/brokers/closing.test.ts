@@ -42,7 +42,10 @@ await describeWithServices('a stop directly after many single acks', ['rabbitmq'
         return Object.assign(channel, {
           prefetch: (count: number) => watched(prefetch(count)),
           close: () => watched(close()),
-          cancel: (tag: string) => cancel(tag).finally(() => { cancelled.resolve(undefined) }),
+          cancel: (tag: string) =>
+            cancel(tag).finally(() => {
+              cancelled.resolve(undefined)
+            }),
         })
       }
       return connection
