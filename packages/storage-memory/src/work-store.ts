@@ -11,13 +11,7 @@ import type {
   WorkFilter,
   WorkStore,
 } from '@litebus/core/adapter'
-import {
-  auditedAction,
-  auditedIds,
-  cancelledByOperator,
-  isNewestFirst,
-  timerOfSaga,
-} from '@litebus/core/internal'
+import { auditOfChange, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import {
@@ -67,7 +61,7 @@ export function createMemoryWork({
   transactions,
   workflows,
 }: Parts): WorkStore & { readonly reruns: RerunStore; readonly families: FamilyStore } {
-  const { audit, erasedBy, ...actionLists } = createActionLog(clock)
+  const { audit, erasedBy, selectedBy, ...actionLists } = createActionLog(clock)
   /** Returns the ids of the messages of a change, or undefined if its object does not exist. */
   const changeService = async (
     change: ServiceChange,
@@ -144,7 +138,28 @@ export function createMemoryWork({
         ).length,
       ),
     loads: (axis) => Promise.resolve(loadsOf(axes[axis].state, clock.now()).map(({ load }) => load)),
-    heldKeys(axis, range) {
+    attempted: async (axis, filter, range) => ({
+      items: (await rangeOf(axis, filter, range)).map((one) => ({
+        ...one,
+        item: { id: one.item.message.id },
+      })),
+    }),
+    stepLoads() {
+      const state = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const
+      const loads = state.flatMap((one) =>
+        selectWork(axes.inbox.state, { state: one, parked: 'failed' }, clock.now()).flatMap(
+          ({ message: { contractName: contract }, currentStep: step }) =>
+            step === undefined
+              ? []
+              : { contract, step: step.name, state: one, isRetrying: step.activity === 'retry' },
+        ),
+      )
+      const alike = Map.groupBy(loads, (load) => JSON.stringify(load)).values()
+      return Promise.resolve(
+        [...alike].flatMap((all) => all.slice(0, 1).map((one) => ({ ...one, count: all.length }))),
+      )
+    },
+    async heldKeys(axis, range) {
       const { state } = axes[axis]
       const lanes = [...state.groups.values()].flatMap((group) => [...group.lanes.values()])
       const held = lanes.flatMap(({ id, rows, letters }) =>
@@ -155,7 +170,7 @@ export function createMemoryWork({
               position: ['0', ...id.split('\0')] as const,
             },
       )
-      return inRange(held, range)
+      return { items: await inRange(held, range) }
     },
     front: (axis) => Promise.resolve(frontOf(axes[axis].state, clock.now())),
     behindWorkflows: () => Promise.resolve(behindWorkflows(axes.inbox.state, clock.now())),
@@ -164,7 +179,9 @@ export function createMemoryWork({
       'filter' in change
         ? changedRows(axes[change.axis].state, change, clock.now()).length
         : Number((await changeService(change, true)) !== undefined),
-    changeMessages(change, note, { limit, after }) {
+    changeMessages(change, note, { limit: most, after, total = Infinity }) {
+      const limit = Math.min(most, total - selectedBy(note.actionId))
+      if (limit <= 0) return Promise.resolve({ ids: [] })
       const { axis, action } = change
       const { state, signal } = axes[axis]
       const sign = isNewestFirst(change) ? -1 : 1
@@ -174,10 +191,9 @@ export function createMemoryWork({
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
-      if (ids.length > 0)
-        audit({ ...note, action: auditedAction(change), axis, messageIds: auditedIds(change, ids) })
       signal.raise()
       const cleaningUp = action === 'cancel' ? rows.filter(cleansUp).map(({ message }) => message.id) : []
+      if (ids.length > 0) audit({ ...note, ...auditOfChange(change, { ids, cleaningUp }) })
       return Promise.resolve({
         ids,
         ...(cleaningUp.length > 0 && { cleaningUp }),
