@@ -9,6 +9,7 @@ type Installation = Awaited<ReturnType<typeof openInstallation>>
 const fromQueue = (queue = {}) => ({
   transport: memoryTransport({ broker: memoryBroker({ queues: [{ name: 'jobs', ...queue }] }) }),
   source: 'jobs',
+  ingress: { trustTenant: true },
 })
 
 async function ageSucceeded(billing: Installation, options = {}) {
@@ -72,15 +73,20 @@ it.each<[string, (billing: Installation) => Promise<unknown>]>([
   ],
   [
     'error (queues): jobs has no dead-letter queue',
-    ({ start }) => start({ ...fromQueue(), ingress: { storeEverything: false, allowLossyDiscards: true } }),
+    ({ start }) =>
+      start({
+        ...fromQueue(),
+        ingress: { trustTenant: true, storeEverything: false, allowLossyDiscards: true },
+      }),
   ],
   [
     'warning (queues): jobs has no dead-letter queue, so messages that authorizeDelivery',
-    ({ start }) => start({ ...fromQueue(), ingress: { authorizeDelivery: () => true } }),
+    ({ start }) => start({ ...fromQueue(), ingress: { trustTenant: true, authorizeDelivery: () => true } }),
   ],
   [
     'error (queues): jobs has a delivery limit',
-    ({ start }) => start({ ...fromQueue({ deliveryLimit: 20 }), ingress: { allowLossyLimit: true } }),
+    ({ start }) =>
+      start({ ...fromQueue({ deliveryLimit: 20 }), ingress: { trustTenant: true, allowLossyLimit: true } }),
   ],
 ])('reports %s', async (expected, plant) => {
   await using billing = await openInstallation()

@@ -167,12 +167,7 @@ describe('the check of imports refuses', () => {
       '"node:fs/promises" must not be imported',
     ],
     ['I/O without its prefix', '@litebus/inbox', "import 'net'", 'write "node:net"'],
-    [
-      'more than crypto in core',
-      '@litebus/core',
-      "import 'node:events'",
-      '"node:events" must not be imported',
-    ],
+    ['a server in core', '@litebus/core', "import 'node:http'", '"node:http" must not be imported'],
     [
       'code of the schema types',
       '@litebus/core',
