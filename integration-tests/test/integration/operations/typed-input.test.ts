@@ -8,13 +8,16 @@ import { job } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { signalsOf } from '../../../support/operations/one-action.ts'
+import { textOf } from '../../../support/operations/notes.ts'
 
 const hour = 60 * minute
 const access = { principal: 'on-call', credentials: { application: ['app'] }, logger }
 
 describe('the plan of an extra run of a schedule', () => {
-  const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) =>
-    (await operations.preview({ action: 'runSchedule', name: 'payout' })).notes.join('\n')
+  const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) => {
+    const plan = await operations.preview({ action: 'runSchedule', name: 'payout' })
+    return textOf(plan) + (plan.refusal === undefined ? '' : '\nrefused')
+  }
   const schedules = (cron: string) => [
     { name: 'payout', contract: job, cron, missed: 'all' as const, timeZone: 'UTC', message: () => 'payout' },
   ]
@@ -30,12 +33,12 @@ describe('the plan of an extra run of a schedule', () => {
     )
     await service.clock.advance(2 * hour)
     expect(await notesOf(service)).toMatch(
-      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*refused: .*it has run within/u,
+      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*it has run within.*\nrefused/u,
     )
     await service.clock.advance(24 * hour)
     expect(await notesOf(service)).not.toContain('refused')
     await service.operations.act({ action: 'runSchedule', name: 'payout' }, by)
-    expect(await notesOf(service)).toMatch(/refused: .*an extra run has been requested already/u)
+    expect(await notesOf(service)).toMatch(/an extra run has been requested already.*\nrefused/u)
   })
 
   it('is refused after a tick that was caught up', async () => {
@@ -45,7 +48,7 @@ describe('the plan of an extra run of a schedule', () => {
     await Promise.all([service.bus.stop(), service.clock.advance(3 * hour)])
     const restarted = await service.another(options)
     await service.clock.advance(minute)
-    expect(await notesOf(service)).toContain('found that its last tick was missed, and has been caught up')
+    expect(await notesOf(service)).toMatch(/its last tick was missed, and has been caught up.*\nrefused/u)
     await Promise.all([restarted.stop(), service.clock.advance(minute)])
   })
 })
@@ -109,9 +112,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
       await expect(plan(Buffer.from('\uFEFF"Zoë"', 'utf16le'))).rejects.toThrow('save the file as UTF-8')
       await expect(plan('{"id":9007199254740993}')).rejects.toThrow('at message.id that it would round')
-      expect((await plan('[0.12345678901234567890]')).notes.join()).toContain(
-        'line 1, column 2 has more digits',
-      )
+      expect(textOf(await plan('[0.12345678901234567890]'))).toContain('The first is at line 1, column 2')
     }
     const body = Buffer.from('"Zoë"')
     await operations.act({ action: 'correct', id: behind, body }, by)

@@ -2,7 +2,7 @@ import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
-import type { Listed, ListPosition, ListRange } from './list-range.ts'
+import type { Listed, ListPosition, ListRange, PartialList } from './list-range.ts'
 import type { MessageOutcome, MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
@@ -10,8 +10,12 @@ import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
 /** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
-  /** Their state. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
-  readonly state?: MessageState | undefined
+  /** Their state, or several. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
+  readonly state?: MessageState | readonly MessageState[] | undefined
+  /** Of the rows in the state `parked`, only those that have failed, or only those that an operator has cancelled. @defaultValue both */
+  readonly parked?: 'failed' | 'cancelled' | undefined
+  /** The code of the last failure of a dead letter. */
+  readonly failureCode?: string | undefined
   /** How they have ended. */
   readonly outcome?: MessageOutcome | undefined
   /** Their ids, at most 1000. */
@@ -24,6 +28,14 @@ export interface WorkFilter {
   readonly tenant?: string | undefined
   /** Their ordering key. */
   readonly orderingKey?: string | undefined
+  /** Their correlation id. */
+  readonly correlationId?: string | undefined
+  /** The id of the message that has caused them. */
+  readonly causationId?: string | undefined
+  /** The id that their sender gave them. It selects the copies of all handler groups. */
+  readonly sourceId?: string | undefined
+  /** Any of these idempotency keys, as they are stored. */
+  readonly idempotencyKeys?: readonly string[] | undefined
   /** Stored at or after this time. A dead letter goes by the time when it became one. */
   readonly from?: Date | undefined
   /** Stored before this time. A dead letter goes by the time when it became one. */
@@ -167,11 +179,35 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to the messages of a filter, except those that were stored after `storedBy`. `runNow` also ends the backoff of their steps. `retry` requeues dead letters. */
+/** What an action does to a message, timer, saga instance or schedule. `cleaningUp`: a workflow is cancelled, and runs again to clean up. */
+export type Effect =
+  | 'madeDue'
+  | 'cancelled'
+  | 'cleaningUp'
+  | 'skipped'
+  | 'deleted'
+  | 'corrected'
+  | 'redriven'
+  | 'rerun'
+  | 'signalled'
+  | 'sent'
+  | 'moved'
+  | 'ended'
+  | 'requested'
+
+/** How many of the selected messages an action gives each effect, and how many of their parents and child jobs. */
+export type Effects = {
+  readonly [Name in Effect]?: { readonly selected: number; readonly relatives: number }
+}
+
+/** A change to the messages of a filter. `runNow` also ends the backoff of their steps. `retry` requeues dead letters. */
 export type MessageChange = {
   readonly axis: Axis
   readonly filter: WorkFilter
+  /** Leaves out the messages that were stored, or have ended, after this millisecond. */
   readonly storedBy?: Date
+  /** Leaves out the messages in other states. */
+  readonly states?: readonly MessageState[] | undefined
   /** The descendants that end with each message. They are audited with it. */
   readonly descendants?: ReadonlyMap<string, readonly string[]>
   /** Makes `cancel` set aside also the jobs and descendants that would clean up, instead of storing their cancellation. */
@@ -217,6 +253,8 @@ export interface ActionRecord extends ActionNote {
   readonly partition?: string
   /** The messages that it changed. */
   readonly messageIds: readonly string[]
+  /** What it has done to those messages. If it is absent, `action` has had its usual effect on all of them. */
+  readonly effects?: Effects
   /** For a whole action, the number of its messages, of which `messageIds` has at most 1000. */
   readonly count?: number
 }
@@ -243,6 +281,30 @@ export interface VersionUse {
   readonly group?: string | undefined
   /** The number of payloads or results. */
   readonly count: number
+}
+
+/** Selects messages that no index separates from the backlog. */
+export interface AttemptedFilter {
+  /** Their states. */
+  readonly state: readonly ('leased' | 'retryScheduled')[]
+  /** Their handler group. */
+  readonly group?: string | undefined
+}
+
+/** How many messages of a contract are in one state at one step. */
+export interface StepLoad {
+  /** Their contract. */
+  readonly contract: string
+  /** The name of their current step. */
+  readonly step: string
+  /** Their state. `parked` leaves out the messages that an operator has cancelled. */
+  readonly state: Exclude<MessageState, 'succeeded'>
+  /** Whether the step waits for its next attempt. */
+  readonly isRetrying: boolean
+  /** Their number. */
+  readonly count: number
+  /** Set if that is an estimate. */
+  readonly isEstimate?: boolean
 }
 
 /** Lets operators browse and change unfinished work, and keeps its history. */
@@ -286,7 +348,15 @@ export interface WorkStore {
   /** The groups that have waiting or leased messages. */
   loads(axis: Axis): Promise<readonly GroupLoad[]>
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
-  heldKeys(axis: Axis, range: ListRange): Promise<readonly Listed<WorkItem & { readonly count: number }>[]>
+  heldKeys(axis: Axis, range: ListRange): Promise<PartialList<WorkItem & { readonly count: number }>>
+  /** The running or retrying messages, by default of all groups. In a short queue, they are in the order of `browse`. */
+  attempted(
+    axis: Axis,
+    filter: AttemptedFilter,
+    range: ListRange,
+  ): Promise<PartialList<{ readonly id: string }>>
+  /** Counts the unfinished messages and dead letters of the inbox that have a current step. It may estimate, as `loads` does. */
+  stepLoads(): Promise<readonly StepLoad[]>
   /**
    * Summarizes the messages that are due, have no lease, and are first in their ordering key. Messages are alike if they have
    * the same group, contract and version, and either all or none have a `letter`. Of those that are alike, the result has the
@@ -306,11 +376,13 @@ export interface WorkStore {
   /**
    * Atomically changes and audits a range of the messages to which a change applies. Without `next`, none are left.
    * `cancel` and `purge` take the newest first, and the others the oldest.
+   *
+   * With `total`, the batches of one `actionId` take turns, and together change no more than that many selected messages.
    */
   changeMessages(
     change: MessageChange,
     note: ActionNote,
-    range: ListRange,
+    range: ListRange & { readonly total?: number | undefined },
   ): Promise<{
     readonly ids: readonly string[]
     readonly next?: ListPosition | undefined
@@ -344,6 +416,10 @@ export interface WorkStore {
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Like `actions`, with one record for all batches of an `actionId`. */
   wholeActions(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** What the audited batches of an action have done together; undefined if it has none. */
+  effectsOf(actionId: string): Promise<Effects | undefined>
+  /** The messages that the audited batches of an action have changed. */
+  changedBy(actionId: string): Promise<readonly string[]>
   /** Reads all stored content. A key and place can occur several times. */
   keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The stored contract versions, as partial counts. With `maxRows`, a store may stop after that many rows of each place. */
