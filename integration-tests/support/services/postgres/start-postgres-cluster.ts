@@ -32,6 +32,7 @@ export async function startPostgresCluster(startPostgresNode: typeof startNode) 
         expectation: 'the standby to connect',
       })
     },
+    loseAnswerTo: (request: RegExp) => address.loseAnswerTo(request),
     cutOff() {
       link.refuse()
       link.cut()

@@ -4,7 +4,6 @@ import { defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { startPostgresNode, until } from '../../../support/services/index.ts'
 import { startPostgresCluster } from '../../../support/services/postgres/start-postgres-cluster.ts'
-import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 
 const flow = defineJob<number, number[]>({ name: 'flow', version: 1 })
 const child = defineJob<number, number>({ name: 'child', version: 1 })
@@ -14,7 +13,6 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
   await using scope = new AsyncDisposableStack()
   const cluster = scope.use(await startPostgresCluster(startPostgresNode))
   await cluster.requireStandby()
-  const proxy = scope.use(await startTcpProxy({ port: Number(new URL(cluster.url).port) }))
   /** Each execution of a step returns a new number, so a repeat after its delivery shows. */
   let executions = 0
   const delivered = new Map<string, Set<number>>()
@@ -42,7 +40,7 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
     },
   })
   const storage = postgresStorage({
-    connection: proxy.through(cluster.url),
+    connection: cluster.url,
     statementTimeoutMs: 3000,
     connectTimeoutMs: 3000,
     ownerTimeoutMs: 4000,
@@ -78,7 +76,7 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
   }
   for (let round = 0; round < 3; round++) {
     await moreResults()
-    expect(String(await proxy.loseAnswerTo(/inbox_checkpoints[^]*save_step/u))).toContain('applied')
+    expect(String(await cluster.loseAnswerTo(/inbox_checkpoints[^]*save_step/u))).toContain('applied')
   }
   await moreResults()
   // The primary goes on for a moment, but can confirm nothing.
@@ -86,7 +84,7 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
   const isWaiting = "select 1 from pg_stat_activity where wait_event = 'SyncRep'"
   await until(async () => (await cluster.onPrimary(isWaiting)).length > 0, patiently)
   await cluster.promote()
-  await cluster.failOver()
+  cluster.failOver()
   await moreResults()
   faults.areOver = true
   await callers

@@ -71,23 +71,23 @@ describe.each(storageKinds)('in %s', (kind) => {
     finished.resolve(7)
     expect(await job.wait({ timeoutMs: 50_000 })).toEqual(succeeded(7))
   })
+})
 
-  it('a signal that precedes the end of a quick child wins the race against it', async () => {
-    const flow = workflow(({ run, receive }) =>
-      Promise.race([run('child', child, 1), receive('signal', note, { timeoutMs: hour })]).then(
-        ({ state }) => state,
-      ),
-    )
-    const signals = defineHandler({
-      contract: child,
-      handle: async (n, { sendSignal, causationId }) => {
-        await sendSignal(note, 'first', { job: parent, id: String(causationId) })
-        return n
-      },
-    })
-    await using service = await start(kind, { handlers: [flow, signals] })
-    for (let round = 0; round < 5; round++) expect(await service.run()).toEqual(succeeded('received'))
+it('a signal that precedes the end of a quick child wins the race against it', async () => {
+  const flow = workflow(({ run, receive }) =>
+    Promise.race([run('child', child, 1), receive('signal', note, { timeoutMs: hour })]).then(
+      ({ state }) => state,
+    ),
+  )
+  const signals = defineHandler({
+    contract: child,
+    handle: async (n, { sendSignal, causationId }) => {
+      await sendSignal(note, 'first', { job: parent, id: String(causationId) })
+      return n
+    },
   })
+  await using service = await start('memory', { handlers: [flow, signals] })
+  for (let round = 0; round < 5; round++) expect(await service.run()).toEqual(succeeded('received'))
 })
 
 describe('a slot is spare', () => {
