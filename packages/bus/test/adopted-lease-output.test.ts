@@ -12,7 +12,8 @@ function begin() {
       writer: () => undefined,
       clock: manualClock(),
       encrypt: (text) => text,
-      maxBytes: 1000,
+      limits: { each: 1000, total: 1000 },
+      onSkip: () => undefined,
     },
     [],
   )

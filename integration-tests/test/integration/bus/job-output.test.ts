@@ -317,7 +317,8 @@ describe('watch and reportOutput', () => {
     for (const job of [write, part]) {
       const { id } = await bus.send(job, 0)
       await bus.runUntilIdle()
-      const events = await Array.fromAsync(bus.jobOf(job, id).watch())
+      const events = []
+      for await (const event of bus.jobOf(job, id).watch()) events.push(event)
       expect(events.at(-1)).toMatchObject(succeeded)
       outputs.push(events.flatMap((one) => (one.type !== 'output' ? [] : one.hasGap ? 'gap' : one.values)))
     }

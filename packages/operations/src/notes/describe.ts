@@ -40,8 +40,11 @@ function wordingOf({ code }: Note): Wording {
 
 /** A note in parts, as for the row of a table. */
 export interface NoteParts {
+  /** What it counts or lists. */
   readonly subject: string | undefined
+  /** The rest of its text. */
   readonly details: string
+  /** Whether it names a danger. */
   readonly isWarning: boolean
   /** Set if the subject ends with a count, and so is a sentence of its own. */
   readonly isCounted?: true

@@ -6,10 +6,13 @@ import { createLogThrottle } from './log-throttle.ts'
 /** A failed attempt that a slow one will follow. */
 export interface SlowRetry {
   readonly messageId: string
+  /** The contract of the message. */
   readonly contractName: string
   /** The step of a workflow, if that has failed. */
   readonly step?: string | undefined
+  /** The number of the attempt that has failed. */
   readonly attempt: number
+  /** How it has failed. */
   readonly failure: Failure
 }
 
