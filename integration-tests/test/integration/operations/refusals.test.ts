@@ -25,7 +25,7 @@ async function open(options: Partial<BusOptions<unknown>>) {
   return { ...billing, bus, operations, reach }
 }
 
-it('redrives a skipped dead letter only on request, and names each id that selects nothing', async () => {
+it('redrives a skipped dead letter only by its id, and names each id that selects nothing', async () => {
   let isDown = true
   const shipped: string[] = []
   await using service = await open({
@@ -68,7 +68,8 @@ it('redrives a skipped dead letter only on request, and names each id that selec
     reason: 'test',
     subject: expect.stringContaining('contract "job"'),
   })
-  expect((await redrive('--why', 'set-aside', '--all')).code).toBe(0)
+  expect((await cli('redrive', '--why', 'set-aside', '--dry-run')).out).toBe('Nothing would move.')
+  expect((await redrive(byHand)).code).toBe(0)
   await reach(byHand, { state: 'succeeded' })
 })
 

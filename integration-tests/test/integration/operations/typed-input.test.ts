@@ -33,7 +33,7 @@ describe('the plan of an extra run of a schedule', () => {
     )
     await service.clock.advance(2 * hour)
     expect(await notesOf(service)).toMatch(
-      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*it has run within.*\nrefused/u,
+      /tick of 2026-01-01T01:00:00Z[^]*succeeded[^]*it has run within.*\nrefused/u,
     )
     await service.clock.advance(24 * hour)
     expect(await notesOf(service)).not.toContain('refused')

@@ -155,8 +155,9 @@ export const workCases: readonly OperationsCase[] = [
     'keeps a change within its states, and all batches of an action within its total',
     async ({ inbox }, work) => {
       const stored = messages(5)
-      await inbox.append(stored)
-      await inbox.settle(succeeded(await leaseAll(inbox, { limit: 1 })))
+      await inbox.append(stored.slice(0, 1))
+      await inbox.settle(succeeded(await leaseAll(inbox)))
+      await inbox.append(stored.slice(1))
       const purge = {
         action: 'purge',
         axis: 'inbox',

@@ -25,7 +25,7 @@ export function planCard(
   notes: readonly (Note | string)[],
   ...more: Content[]
 ): Content {
-  const parts = notes.map((note) =>
+  const parts = notes.map((note): ReturnType<typeof partsOfNote> =>
     typeof note === 'string'
       ? { subject: undefined, details: note, isWarning: false }
       : partsOfNote(note, consoleWords),
@@ -45,7 +45,9 @@ export function planCard(
         ].map(([subject, all]) =>
           row(
             subject,
-            all.map(({ details }) => tag('p', details)),
+            all.map(({ details, continuesSubject }) =>
+              tag('p', continuesSubject ? details.replace(/^./u, (first) => first.toUpperCase()) : details),
+            ),
             all[0]?.isWarning,
           ),
         ),

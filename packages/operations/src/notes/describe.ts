@@ -43,6 +43,8 @@ export interface NoteParts {
   readonly subject: string | undefined
   readonly details: string
   readonly isWarning: boolean
+  /** Set if the details begin in lower case, as the rest of a sentence. */
+  readonly continuesSubject?: true
   /** Set if the subject ends with a count, and so is a sentence of its own. */
   readonly isCounted?: true
 }
@@ -63,6 +65,7 @@ export function partsOfNote(note: Note, words: Words): NoteParts {
       subject: count === undefined ? undefined : `${String(count)} left out`,
       details: fill(omits) + idsOf(note),
       isWarning,
+      continuesSubject: true,
     }
   if (subject === undefined || (isWarning && count === undefined))
     return { subject: undefined, details: fill(subject ?? text), isWarning }
