@@ -211,7 +211,9 @@ export async function openPaidOrders(kind: DatabaseKind) {
       )
       await operations.act({ action: 'runNow', ids: orders.map(idOf) }, by)
       await settle()
-      const lists = (await run('litebus messages')) + (await run('litebus messages --state dead-letter'))
+      let lists = ''
+      for (const flags of ['', ' --state dead-letter', ' --state cancelled'])
+        lists += `${await run(`litebus messages${flags}`)}\n`
       const harm: string[] = []
       for (const order of orders) {
         const { charges, hasPaid, shipments } = await booksOf(order)

@@ -1,5 +1,12 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import type { MessageChange, NewMessage, WorkFilter, WorkStore, AttemptedFilter } from '@litebus/core/adapter'
+import type {
+  MessageChange,
+  NewMessage,
+  WorkFilter,
+  WorkStore,
+  AttemptedFilter,
+  ListPosition,
+} from '@litebus/core/adapter'
 import {
   aMessage,
   at,
@@ -166,10 +173,11 @@ export const workCases: readonly OperationsCase[] = [
       } as const
       deepStrictEqual(await work.preview(purge), 4)
       const actionId = aMessage().id
-      const submits = [1, 2, 3].map(() =>
-        work.changeMessages(purge, { ...note, actionId }, { limit: 2, total: 3 }),
-      )
-      const deleted = (await Promise.all(submits)).flatMap((batch) => batch.ids).sort()
+      const submit = async (after?: ListPosition): Promise<string[]> => {
+        const batch = await work.changeMessages(purge, { ...note, actionId }, { limit: 2, total: 3, after })
+        return [...batch.ids, ...(batch.next === undefined ? [] : await submit(batch.next))]
+      }
+      const deleted = (await Promise.all([submit(), submit(), submit()])).flat().sort()
       deepStrictEqual(deleted, ids(stored.slice(2)).sort())
       deepStrictEqual((await work.changedBy(actionId)).toSorted(), deleted)
       deepStrictEqual(await work.effectsOf(actionId), { deleted: { selected: 3, relatives: 0 } })
