@@ -59,21 +59,20 @@ export type {
 } from './types.ts'
 export type { Operations } from './operations-type.ts'
 export { actionPermissions } from './actions/actions.ts'
+export type { Action, RedriveSelection } from './actions/types.ts'
 export type {
-  Action,
   ActionApproval,
   ActionPlan,
   ActionProgress,
   ActionResult,
   ActionSummary,
   Bounds,
-  RedriveSelection,
-} from './actions/types.ts'
+} from './actions/plan-types.ts'
 export { describeNote } from './notes/describe.ts'
 export type { Note, NoteCode } from './notes/note.ts'
 export { RefusedActionError } from './notes/refusal.ts'
 export type { Choice, ChoiceName, Words } from './notes/words.ts'
-export type { DeadLetters } from './redrives/dead-letters.ts'
+export type { DeadLetters } from './operations-type.ts'
 export type { SagaCriteria, SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
 export type {
   ExplainedMessage,

@@ -45,7 +45,7 @@ import type {
   Workers,
 } from './types.ts'
 import type { StepQueries } from './workflows/step-queries.ts'
-import { type DeadLetters } from './redrives/dead-letters.ts'
+import { type Redrive, type RedrivePlan, type RedriveRequest } from '@litebus/redrive'
 
 /** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
 export interface Operations
@@ -122,4 +122,20 @@ export interface Operations
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
   /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */
   pastFailures(axis: Axis, page?: PageRequest & FailureCriteria): Promise<Page<PastFailure>>
+}
+
+/** Narrows the dead letters of inbox and outbox further than their filter can. */
+export interface Narrowing {
+  /** The fields that they have to match. Its `axis` is ignored, since `places` names the stores. @defaultValue none */
+  readonly selection?: MessageSelection
+}
+
+/** The dead letters of stores and broker queues in one tool. */
+export interface DeadLetters extends Redrive {
+  /** As in `Redrive`. */
+  groups(filter?: Parameters<Redrive['groups']>[0] & Narrowing): ReturnType<Redrive['groups']>
+  /** As in `Redrive`. */
+  list(filter?: Parameters<Redrive['list']>[0] & Narrowing): ReturnType<Redrive['list']>
+  /** As in `Redrive`. */
+  plan(request?: RedriveRequest & Narrowing): Promise<RedrivePlan>
 }

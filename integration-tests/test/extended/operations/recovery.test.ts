@@ -183,7 +183,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await bus.publish(moved, 'a2', { orderingKey: 'a' })
       const operations = createOperations({ storage: bus.storage })
       await expect(operations.replay({ ...by, group: 'serach' })).rejects.toThrow('expected a handler group')
-      expect((await operations.planReplay({})).warnings[0]).toContain('--handler-group')
+      expect((await operations.planReplay({})).warnings[0]).toContain('name that group')
       for (const queued of [3, 0])
         expect(await operations.replay({ ...by, group, newestOnly: [['moved']] })).toMatchObject({
           queued,

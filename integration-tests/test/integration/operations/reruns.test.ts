@@ -266,9 +266,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await expect(bus.reruns.act({ group: 'a' }, by)).rejects.toThrow(
         'Which follow-ups should be sent again?',
       )
-      await expect(bus.rerun(tasks)).rejects.toThrow(
-        'expected the messages of one handler group, found those of a, b',
-      )
+      await expect(bus.rerun(tasks)).rejects.toThrow('The messages belong to the handler groups a, b')
       const same = await bus.rerun({ group: 'a' })
       expect(await bus.rerun({ group: 'a', again: true })).toEqual(same)
       expect(await bus.rerun({ group: 'a', again: true, renew: true })).toEqual([

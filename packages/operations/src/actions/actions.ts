@@ -14,7 +14,8 @@ import { draftStepRerun } from '../step-reruns/step-reruns.ts'
 import { draftSignal } from '../workflows/signals.ts'
 import { draftChange } from './changes.ts'
 import type { Draft, Terms } from './draft.ts'
-import type { Action, ActionApproval, ActionPlan, ActionResult, Actions } from './types.ts'
+import type { Action, Actions } from './types.ts'
+import type { ActionApproval, ActionPlan, ActionResult } from './plan-types.ts'
 
 /** The permission that a user interface must require for each action. None of them implies another. */
 export const actionPermissions: {

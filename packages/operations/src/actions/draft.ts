@@ -1,7 +1,7 @@
 /* What each kind of action provides. `actions.ts` makes plans and results of it. */
 import type { ActionNote, Effects, MessageState } from '@litebus/core/adapter'
 import type { Note } from '../notes/note.ts'
-import type { ActionPlan, ActionProgress, ActionResult } from './types.ts'
+import type { ActionPlan, ActionProgress, ActionResult } from './plan-types.ts'
 
 /** The bounds within which an action is drafted: those of a confirmed plan, or new ones. */
 export interface Terms {

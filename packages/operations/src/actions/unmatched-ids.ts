@@ -1,4 +1,4 @@
-import type { ActionPlan } from './types.ts'
+import type { ActionPlan } from './plan-types.ts'
 
 /** Names the ids of a request that are not among those of its plan. */
 export function unmatchedOf(

@@ -1,31 +1,14 @@
 import { InvalidOperationError } from '@litebus/core'
-import type { Redrive, RedrivePlan, RedriveRequest } from '@litebus/redrive'
+import type { RedrivePlan, RedriveRequest } from '@litebus/redrive'
 import { readRequest } from '../arguments.ts'
 import { withSelection } from '../audit.ts'
 import { describeNote } from '../notes/describe.ts'
 import type { Note } from '../notes/note.ts'
-import type { Operations } from '../operations-type.ts'
+import type { Operations, Narrowing } from '../operations-type.ts'
 import type { Context } from '../options.ts'
-import type { MessageSelection } from '../service-types.ts'
 import { readUsers, refusalOfRole } from './guard.ts'
 import { openRedrive } from './places.ts'
 import { noteOnPauses } from './redrive.ts'
-
-/** Narrows the dead letters of inbox and outbox further than their filter can. */
-export interface Narrowing {
-  /** The fields that they have to match. Its `axis` is ignored, since `places` names the stores. @defaultValue none */
-  readonly selection?: MessageSelection
-}
-
-/** The dead letters of stores and broker queues in one tool. */
-export interface DeadLetters extends Redrive {
-  /** As in `Redrive`. */
-  groups(filter?: Parameters<Redrive['groups']>[0] & Narrowing): ReturnType<Redrive['groups']>
-  /** As in `Redrive`. */
-  list(filter?: Parameters<Redrive['list']>[0] & Narrowing): ReturnType<Redrive['list']>
-  /** As in `Redrive`. */
-  plan(request?: RedriveRequest & Narrowing): Promise<RedrivePlan>
-}
 
 /** Creates the redrive of a storage. It looks up the users for the guard before each change. */
 export function createDeadLetters(context: Context): Pick<Operations, 'deadLetters' | 'redriveRefusal'> {

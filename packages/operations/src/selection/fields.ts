@@ -1,5 +1,4 @@
 /* The names of the fields of a selection, from which the CLI makes its options, and the console its parameters and labels. */
-import type { MessageSelection } from '../service-types.ts'
 import type { Loose, State } from './criteria.ts'
 
 /** The word for each state in pages and messages. */
@@ -41,9 +40,14 @@ export function entriesOf<T extends object>(fields: T): [keyof T, T[keyof T]][] 
   return Object.entries(fields) as [keyof T, T[keyof T]][]
 }
 
+type NamedFields = Record<keyof typeof textFields, string> &
+  Record<keyof typeof timeFields, Date> & {
+    readonly payload: { readonly field: string; readonly equals: string }
+  }
+
 /** The texts, times and payload filter of a selection, by their parameters. */
 export function parametersOf(
-  selection: Loose<MessageSelection>,
+  selection: Loose<Partial<NamedFields>>,
   formatTime: (time: Date) => string,
 ): Record<string, string | undefined> {
   const { payload } = selection

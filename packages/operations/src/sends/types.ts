@@ -1,4 +1,4 @@
-import type { ActionPlan, ActionResult } from '../actions/types.ts'
+import type { ActionPlan, ActionResult } from '../actions/plan-types.ts'
 
 /** A job or command for the service's own handlers. */
 export interface SendRequest {

@@ -12,7 +12,7 @@ import { noteOnUnselected } from '../selection/select-messages.ts'
 import { isRenewed } from './rewind.ts'
 import type { StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunRequest } from './types.ts'
-import type { ActionPlan } from '../actions/types.ts'
+import type { ActionPlan } from '../actions/plan-types.ts'
 import { listed } from '../notes/describe.ts'
 
 /** Sums up the plans of all stores, and explains those consequences that apply. */
