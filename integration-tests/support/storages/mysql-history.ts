@@ -79,6 +79,8 @@ export async function measureHistory(url: string, count: number): Promise<Record
     'held keys': async () => (await operations.heldKeys()).items,
     'dead letters': async () => (await operations.deadLetters.plan({})).groups,
     'list of unfinished messages': async () => (await operations.messages()).items,
+    'list of retrying messages': async () => (await operations.messages({ state: 'retryScheduled' })).items,
+    'counts of steps': () => operations.stepCounts(),
     'list of parked messages': async () => (await operations.messages({ state: 'parked' })).items,
     'list of unfinished messages of a hot key': async () =>
       (await operations.messages({ orderingKey: 'hot' })).items,

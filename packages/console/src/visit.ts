@@ -57,7 +57,7 @@ export function requestedPage(
 }
 
 /** Where the requested page starts, in a list that has no cursor. */
-export function requestedOffset({ query }: Visit, cursor = 'after'): number {
+function requestedOffset({ query }: Visit, cursor = 'after'): number {
   return Math.max(0, Math.trunc(Number(query.get(cursor))) || 0)
 }
 

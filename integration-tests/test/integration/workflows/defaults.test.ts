@@ -61,7 +61,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
         plan.refusal !== undefined,
         plan.choices.map(({ name }) => name),
       ]).toEqual([undefined, true, ['noCleanup']])
-      await expect(service.act({ action: 'cancel', ids: [kept.id] })).rejects.toThrow('--no-cleanup')
+      await expect(service.act({ action: 'cancel', ids: [kept.id] })).rejects.toThrow('cleanup: false')
       await operations.act({ action: 'cancel', ids: [skipped.id], cleanup: false }, by)
       await bus.advance(2 * hour)
       expect([await kept.status(), await skipped.status()]).toEqual([

@@ -53,7 +53,7 @@ export function reasonText(reason: WaitReason | undefined): Content {
 }
 
 /** Whether it is a workflow whose step waits for its next attempt. Its state is then `awaiting`. */
-export function isRetryingStep({ state, step }: MessageSummary): boolean {
+function isRetryingStep({ state, step }: MessageSummary): boolean {
   return state === 'awaiting' && step?.activity === 'retry'
 }
 

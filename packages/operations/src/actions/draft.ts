@@ -16,7 +16,7 @@ export interface Terms {
 }
 
 /** One call that performs an action. */
-export interface Run {
+interface Run {
   readonly approval: Pick<ActionNote, 'actor' | 'reason'> & { readonly actionId: string }
   /** The most selected messages that all calls with its id change together. */
   readonly limit: number

@@ -11,7 +11,7 @@ import { operatorsReader } from '../admin/seen-messages.ts'
 import { firstRows, rangesOfLines } from '../admin/weighted-queue.ts'
 import type { Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
-import { allOf, isAmong, literal, now, unionOf } from '../sql/literals.ts'
+import { allOf, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, uuid, type Row } from '../sql/rows.ts'
 
 /** The parts of a walk. */
@@ -26,6 +26,7 @@ const windowSize = 20_000
 interface Wanted {
   /** A condition on a queue row `q` and its side row. */
   readonly condition: string
+  /** Adjacent lines. */
   readonly lines: readonly number[]
   readonly group?: string | undefined
 }
@@ -36,7 +37,10 @@ interface Found {
 }
 
 const scopeOf = ({ lines, group }: Omit<Wanted, 'condition'>): string =>
-  allOf([isAmong('line', lines, literal), group === undefined ? undefined : `grp = ${literal(group)}`])
+  allOf([
+    `line BETWEEN ${literal(Math.min(...lines))} AND ${literal(Math.max(...lines))}`,
+    group === undefined ? undefined : `grp = ${literal(group)}`,
+  ])
 
 /** The part that a range reads. */
 export async function partOf(
@@ -46,7 +50,8 @@ export async function partOf(
 ): Promise<string> {
   if (after !== undefined) return after[0]
   const beyond = await operatorsReader(context)(
-    `SELECT 1 FROM ${context.t.queue} FORCE INDEX (line) WHERE ${scopeOf(wanted)} LIMIT 1 OFFSET ${literal(exactlyCounted)}`,
+    `SELECT place, seq FROM ${context.t.queue} FORCE INDEX (line) WHERE ${scopeOf(wanted)}
+      ORDER BY line, grp, place, seq LIMIT 1 OFFSET ${literal(exactlyCounted)}`,
   )
   return beyond.length === 0 ? Part.whole : Part.fronts
 }
