@@ -676,9 +676,6 @@ importers:
       '@litebus/operations':
         specifier: workspace:~
         version: link:../operations
-      '@litebus/processing':
-        specifier: workspace:~
-        version: link:../processing
       '@litebus/redrive':
         specifier: workspace:~
         version: link:../redrive

@@ -110,8 +110,8 @@ export interface Operations
   stepCounts(): Promise<readonly StepLoad[]>
   /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
   heldKeys(page?: PageRequest & KeyCriteria & Pick<Criteria, 'why'>): Promise<Page<HeldKey>>
-  /** Lists the groups of a store, by default the inbox. */
-  groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the groups of a store, by default the inbox. `withDeadLetters` also counts those exactly, which reads all of them. */
+  groups(axis?: Axis, options?: { readonly withDeadLetters?: boolean }): Promise<readonly GroupOverview[]>
   /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
   encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */

@@ -1,7 +1,7 @@
 import type { Axis, BlockedKey } from '@litebus/core/adapter'
 import { findProblems, skipsDeadLetters } from '@litebus/processing/internal'
 import { intervals, pointsOf } from './activity.ts'
-import { axes, readRequest } from './arguments.ts'
+import { axes, readRequest, readShape } from './arguments.ts'
 import { createAudit } from './audit.ts'
 import { createDeadLetters } from './redrives/dead-letters.ts'
 import { explainMessage, findMessages } from './messages.ts'
@@ -83,7 +83,8 @@ function operationsOf(context: Context): Operations {
     encryptionKeys: () => keysInUse(work),
     stepCounts: () => work.stepLoads(),
     heldKeys: (page = {}) => listHeldKeys(context, page),
-    groups: async (axis = 'inbox') => listGroups(context, axisOf(axis)),
+    groups: async (axis = 'inbox', options = {}) =>
+      listGroups(context, axisOf(axis), readShape({ withDeadLetters: 'boolean?' }, options)),
     scheduleStates: (page = {}) => listSchedules(context, page),
     async history(request = {}) {
       const { axis, windowMs, group } = readRequest('history', request)

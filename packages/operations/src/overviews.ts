@@ -67,6 +67,7 @@ export async function listHeldKeys(
 export async function listGroups(
   { work, store, storage, control }: Context,
   axis: Axis,
+  { withDeadLetters = false }: { readonly withDeadLetters?: boolean },
 ): Promise<readonly GroupOverview[]> {
   const [loads, rates, timings, instances] = await Promise.all([
     work.loads(axis),
@@ -74,8 +75,9 @@ export async function listGroups(
     work.timings(axis),
     store.instances(),
   ])
-  const failed = await work.count(axis, { state: 'parked', parked: 'failed' }, 'group')
-  const cancelled = await work.count(axis, { state: 'parked', parked: 'cancelled' }, 'group')
+  const countParked = async (parked: 'failed' | 'cancelled'): Promise<readonly WorkCount[]> =>
+    withDeadLetters ? work.count(axis, { state: 'parked', parked }, 'group') : []
+  const [failed, cancelled] = [await countParked('failed'), await countParked('cancelled')]
   const pauses =
     axis === 'inbox'
       ? (await control.pauses()).filter(({ group }) => contractOfScope(group) === undefined)
@@ -117,8 +119,7 @@ export async function listGroups(
           maxRunMs: sum.maxRunMs,
         },
       }),
-      parked: countIn(failed),
-      cancelled: countIn(cancelled),
+      ...(withDeadLetters && { parked: countIn(failed), cancelled: countIn(cancelled) }),
       perMinute: countIn(rates),
       ...(axis === 'inbox'
         ? limitStatusOf(group, instances, changes)

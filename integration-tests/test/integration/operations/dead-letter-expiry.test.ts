@@ -73,6 +73,10 @@ describe.each(storageKinds)('the expiry of dead letters in %s', (kind) => {
     const ids = [await send(mail, 'fails', 'failed'), await send(mail, 'waits', 'cancelled')]
     await operations.act({ action: 'cancel', correlationId: 'cancelled' }, by)
     await send(report, 'fails', 'report')
+    expect(await operations.groups('inbox', { withDeadLetters: true })).toMatchObject([
+      { group: 'default', parked: 1, cancelled: 1 },
+      { group: 'reports', parked: 1, cancelled: 0 },
+    ])
     const all = ['cancelled', 'failed', 'report']
     expect(await retain({ worker: { retention: { retentionMs: 0, dedupRetentionMs: 0 } } })).toEqual(all)
     expect(await retain({ worker: { retention: { ...atOnce, deadLetterMs: hourMs } } })).toEqual(all)

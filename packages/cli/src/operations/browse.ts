@@ -155,7 +155,6 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         { title: 'waiting', value: (row) => countCell(row.awaiting, row) },
         { title: 'running', value: (row) => countCell(row.leased, row) },
         { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
-        { title: 'dead letters', value: ({ parked }) => parked },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
         { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
         ...limitColumns,
