@@ -26,7 +26,7 @@ it('only a caller with the permission for payloads reads or searches error texts
     'history',
     'search&q=k',
     'dead-letters',
-    'cause',
+    'redrive',
     'blocked-keys',
     'schedules',
     'redrive',

@@ -24,7 +24,7 @@ import {
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatCount } from '../ui/format.ts'
-import { failureText } from '../ui/messages.ts'
+import { failureText, searchLink } from '../ui/messages.ts'
 import { selectionSummary } from '../ui/plan.ts'
 import { consoleWords } from '../ui/words.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
@@ -221,6 +221,7 @@ function approvalCard(
         selection.ids,
         link(selectionUrl('messages', selection), 'Show the selection'),
       ),
+      'Ordering key': searchLink(selection.orderingKey),
       'Approved by': actor,
       Reason: reason,
       'Redrive id': tag('code', id),
