@@ -1,7 +1,7 @@
 /* What each kind of action provides. `actions.ts` makes plans and results of it. */
 import type { ActionNote, Effects, MessageState } from '@litebus/core/adapter'
 import type { Note } from '../notes/note.ts'
-import type { ActionPlan, ActionProgress, ActionResult } from './types.ts'
+import type { ActionPlan, ActionProgress, ActionResult } from './plan-types.ts'
 
 /** The bounds within which an action is drafted: those of a confirmed plan, or new ones. */
 export interface Terms {
@@ -16,7 +16,7 @@ export interface Terms {
 }
 
 /** One call that performs an action. */
-export interface Run {
+interface Run {
   readonly approval: Pick<ActionNote, 'actor' | 'reason'> & { readonly actionId: string }
   /** The most selected messages that all calls with its id change together. */
   readonly limit: number
