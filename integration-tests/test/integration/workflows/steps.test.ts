@@ -93,8 +93,8 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
       ]),
     )
     const job = await service.start(0)
-    expect(JSON.stringify(await service.act({ action: 'correct', id: job.id, body: '4' }))).toContain(
-      'stay as they are: 1',
+    expect((await service.act({ action: 'correct', id: job.id, body: '4' })).notes).toContainEqual(
+      expect.objectContaining({ code: 'correctionKeepsSteps', count: 1 }),
     )
     await service.redrive('parent')
     expect(await job.status()).toEqual(succeeded([0, 4]))
