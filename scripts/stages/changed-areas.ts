@@ -1,7 +1,9 @@
-/* Selects the areas that the changes of a branch can break. `.ci/run` adds them to the gate. */
+/* Selects the areas that some changes can break: those of a branch for `.ci/run`, and those since a commit for `.ci/full --since`. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join, matchesGlob } from 'node:path'
 import { areas, filesOf, type Area } from './areas.ts'
+
+const repository = join(import.meta.dirname, '../..')
 
 const mysqlAreas = ['mysql', 'mysql-versions', 'mysql-faults', 'mysql-features', 'mariadb-features'] as const
 const brokerAreas = ['transports', 'conditions', 'delivery'] as const
@@ -28,7 +30,7 @@ const areasByPattern: readonly (readonly [pattern: string, areas: readonly Area[
   ['packages/{inbox,outbox,processing}/src/**', ['model', 'bus', 'delivery']],
   ['packages/{bus,host}/src/**', ['model', 'bus', 'mysql-features']],
   ['packages/saga/src/**', ['model', 'storage']],
-  ['packages/{operations,cli}/src/**', ['storage']],
+  ['packages/{operations,cli}/src/**', ['storage', 'docs']],
   ['packages/{console,nestjs}/{src,assets}/**', ['docs']],
   ['packages/opentelemetry/src/**', ['bus']],
   ['packages/conformance/src/**', ['storage', 'transports', 'mysql']],
@@ -46,13 +48,29 @@ export function areasOfPaths(paths: readonly string[]): readonly Area[] {
 }
 
 /** The paths in which a working tree differs from the commit where it left the branch `main`. None if there is no such branch. */
-export function changedPaths(root: string = join(import.meta.dirname, '../..')): readonly string[] {
+export function changedPaths(root: string = repository): readonly string[] {
   const base = spawnSync('git', ['merge-base', 'refs/heads/main', 'HEAD'], { cwd: root, encoding: 'utf8' })
-  if (base.status !== 0) return []
+  return base.status === 0 ? pathsSince(base.stdout.trim(), root) : []
+}
+
+/** The paths in which a working tree differs from a commit. */
+export function pathsSince(commit: string, root: string = repository): readonly string[] {
+  const found = spawnSync('git', ['rev-parse', '--verify', '--end-of-options', `${commit}^{commit}`], {
+    cwd: root,
+    encoding: 'utf8',
+  })
+  if (found.status !== 0)
+    throw new Error(`expected a commit of this repository, found ${JSON.stringify(commit)}`)
   const list = (...args: readonly string[]): string[] =>
     execFileSync('git', args, { cwd: root, encoding: 'utf8' }).split('\0').filter(Boolean)
   return [
-    ...list('diff', '-z', '--name-only', '--no-renames', base.stdout.trim()),
+    ...list('diff', '-z', '--name-only', '--no-renames', found.stdout.trim()),
     ...list('ls-files', '-z', '--others', '--exclude-standard'),
   ]
+}
+
+/** The last commit that has changed the changelog of a package. Undefined outside a repository. */
+export function lastRelease(root: string = repository): string | undefined {
+  const args = ['log', '-1', '--format=%h', '--', 'packages/*/CHANGELOG.md']
+  return spawnSync('git', args, { cwd: root, encoding: 'utf8' }).stdout.trim() || undefined
 }

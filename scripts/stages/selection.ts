@@ -1,6 +1,6 @@
 /* The command line of `pnpm test`. */
 import { areas, type Area } from './areas.ts'
-import { areasOfPaths, changedPaths } from './changed-areas.ts'
+import { areasOfPaths, changedPaths, lastRelease, pathsSince } from './changed-areas.ts'
 import { featureFiles } from './features.ts'
 
 /** The tiers that need more than Node. The gate and the areas divide their files. */
@@ -21,12 +21,19 @@ const partsByName = new Map<string, readonly Part[]>([
   ['area:all', allAreas],
 ])
 
+const since = 'area:since='
+
+function partsOfPaths(paths: readonly string[]): readonly Part[] {
+  return areasOfPaths(paths).map((area): Part => `area:${area}`)
+}
+
 /** The parts that the command line names. Without any, the quick ones. */
 export function readSelection(args: readonly string[]): readonly Part[] {
   const names = args.filter((arg) => arg !== '--')
   if (names.length === 0) return quickParts
   return names.flatMap((name) => {
-    if (name === 'area:changed') return areasOfPaths(changedPaths()).map((area): Part => `area:${area}`)
+    if (name === 'area:changed') return partsOfPaths(changedPaths())
+    if (name.startsWith(since)) return partsOfPaths(pathsSince(name.slice(since.length)))
     const parts = partsByName.get(name)
     if (parts !== undefined) return parts
     const [expected, found] = name.startsWith('area:')
@@ -54,7 +61,9 @@ It takes about three minutes on two cores.\n\n`
 export function describeOtherParts(selected: readonly Part[]): string {
   if (isQuick(selected))
     return 'Before you merge, run .ci/run. It adds the static checks, and the slower tests that your changes need.\n\n'
-  const others = everything.filter((part) => !selected.includes(part))
+  const release = selected.includes('gate') ? lastRelease() : undefined
+  if (release === undefined) return ''
+  const others = areasOfPaths(pathsSince(release)).filter((area) => !selected.includes(`area:${area}`))
   if (others.length === 0) return ''
-  return `Not selected: ${others.join(', ')}.\n.ci/run selects those that your changes need.\n\n`
+  return `These areas have changes since the last release, and have not run here: ${others.join(', ')}.\nTo run them: .ci/full --since ${release}\n\n`
 }

@@ -22,9 +22,7 @@ describe('the test command', () => {
     expect(namesFor()).toEqual(['build', 'unit', 'features'])
     expect(describeSelection(readSelection([]))).toMatch(/unit .*features .*minutes/s)
     expect(describeOtherParts(readSelection([]))).toContain('.ci/run')
-    expect(describeOtherParts(readSelection(['unit', 'integration']))).toContain(
-      'Not selected: check, gate, area:',
-    )
+    expect(describeOtherParts(readSelection(['all']))).toBe('')
   })
 
   test('rejects an unknown part or area instead of running fewer tests', () => {
@@ -68,7 +66,7 @@ describe('.ci/run', () => {
 describe('the areas of scripts/stages/areas.ts', () => {
   test('leave no test file out: each belongs to the gate, to one area, or to the long tests', () => {
     const named = stagesFor('gate', 'area:all')
-      .filter(({ environment }) => environment?.LITEBUS_TEST_STORAGES === undefined)
+      .filter(({ environment = {} }) => Object.keys(environment).length === 0)
       .flatMap(({ args }) => args.filter((arg) => arg.endsWith('.test.ts')))
     const files = globSync('{packages/*,examples/*,benchmarks,integration-tests,scripts}/**/*.test.ts', {
       cwd: root,

@@ -1,10 +1,15 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from '@jest/globals'
 import { areas } from '../../../../scripts/stages/areas.ts'
-import { areasOfPaths, changedPaths } from '../../../../scripts/stages/changed-areas.ts'
+import {
+  areasOfPaths,
+  changedPaths,
+  lastRelease,
+  pathsSince,
+} from '../../../../scripts/stages/changed-areas.ts'
 
 it.each([
   [['docs/decisions/README.md', '.changeset/one.md', 'packages/core/test/backoff.test.ts'], []],
@@ -12,7 +17,7 @@ it.each([
   [['packages/transport-amqp/src/index.ts'], ['transports', 'delivery', 'conditions']],
   [
     ['packages/cli/src/main.ts', 'packages/storage-postgres/src/store.ts'],
-    ['model', 'storage'],
+    ['docs', 'model', 'storage', 'postgres-19'],
   ],
   [['integration-tests/test/packaging/docs/site.test.ts'], ['docs']],
   [['packages/core/src/index.ts'], areas],
@@ -21,7 +26,7 @@ it.each([
   expect(areasOfPaths(paths)).toEqual(expected)
 })
 
-it('finds the committed, modified and new files of a branch, and none without a branch main', () => {
+it('finds the committed, modified and new files of a branch or since a release, and none without a branch main', () => {
   using scope = new DisposableStack()
   const cwd = scope.adopt(mkdtempSync(join(tmpdir(), 'litebus-changes-')), (folder) => {
     rmSync(folder, { recursive: true })
@@ -46,4 +51,11 @@ it('finds the committed, modified and new files of a branch, and none without a 
   expect(changedPaths(cwd)).toEqual(['committed ü', 'old', 'new'])
   git('branch', '-D', 'main')
   expect(changedPaths(cwd)).toEqual([])
+
+  expect(lastRelease(cwd)).toBeUndefined()
+  mkdirSync(join(cwd, 'packages/bus'), { recursive: true })
+  commit('packages/bus/CHANGELOG.md')
+  commit('later')
+  expect(pathsSince(String(lastRelease(cwd)), cwd)).toEqual(['later', 'old', 'new'])
+  expect(() => pathsSince('--output=file', cwd)).toThrow('expected a commit of this repository')
 })

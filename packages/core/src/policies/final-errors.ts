@@ -43,7 +43,7 @@ export function finalFailureOf(finalErrors: NamedErrors | undefined, error: unkn
   return key === undefined ? undefined : { category: 'REJECTED', code: failureCode(key) }
 }
 
-/** The rule of an option that holds {@link NamedErrors}. */
+/** The rule of an option that holds `NamedErrors`. */
 export const namedErrorsRule: DefaultedRule = optional.checked(
   optional.any(undefined),
   (checks, name, given: unknown) => {

@@ -5,6 +5,7 @@ import { createLogThrottle } from './log-throttle.ts'
 
 /** A failed attempt that a slow one will follow. */
 export interface SlowRetry {
+  /** The id of the message. */
   readonly messageId: string
   /** The contract of the message. */
   readonly contractName: string
