@@ -69,6 +69,15 @@ describe('a schedule', () => {
     expect(seen.map((time) => time.slice(11, 13))).toEqual(hours)
   })
 
+  it('with missed: once runs once, also if the service returns just after a tick', async () => {
+    const { clock, seen, run } = cluster('2027-01-01T00:30Z')
+    const often = ticking('*/10 * * * * *', { missed: 'once' })
+    await run(1000, [often])
+    await clock.advance(hour)
+    await run(8000, [often])
+    expect(seen).toEqual(['2027-01-01T00:30:10.000Z'])
+  })
+
   it.each([
     ['all', 90],
     ['once', 1],

@@ -57,6 +57,8 @@ test('a new test file repeats the test that some stage runs it', () => {
 test('the stages that do not cover Markdown neither read nor pack it', () => {
   const files = stages.filter((stage) => !coversContent(stage, 'README.md')).flatMap(usedBy)
   expect(matching(new Set(files), /\.md\b|scripts\//)).toEqual([
+    // It runs a script of an installed package.
+    'integration-tests/support/services/postgres/postgres-binaries.ts',
     // It takes its pages from the git history.
     'integration-tests/support/compatibility/release-checkout.ts',
   ])

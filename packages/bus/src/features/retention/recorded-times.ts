@@ -1,6 +1,6 @@
 import type { RetentionRequest } from '@litebus/core'
 import type { StreamNotes } from '@litebus/core/adapter'
-import { readRetention } from '@litebus/core/internal'
+import { isData, readRetention } from '@litebus/core/internal'
 import { readRecordedRetention, retentionNotePrefix } from '@litebus/processing/internal'
 import type { Task } from '../../background/tasks.ts'
 import { type BusRetention } from '../../plan/bus-options.ts'
@@ -19,8 +19,9 @@ const facts = ['retentionMs', 'dedupRetentionMs'] as const
 /** The times of a `retention` option. */
 export function timesOf(retention: BusRetention | boolean = false): Times {
   if (retention === false) return { retentionMs: forever, dedupRetentionMs: forever }
-  const ofStore = { ...(retention !== true && retention) }
-  delete ofStore.deadLetterMs
+  // A value of another type is passed on, so that it is refused.
+  const ofStore = retention === true ? {} : isData(retention) ? { ...retention } : retention
+  if (isData(ofStore)) delete ofStore['deadLetterMs']
   const { retentionMs, dedupRetentionMs } = readRetention(ofStore)
   return { retentionMs, dedupRetentionMs }
 }
