@@ -5,7 +5,7 @@ import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 
-const source = new URL('../../../../packages/core/src/api/handlers/fresh-context.ts', import.meta.url)
+const source = new URL('../../../../packages/core/src/util/process/fresh-context.ts', import.meta.url)
 
 const program = `
 const scope = new (require('node:async_hooks').AsyncLocalStorage)()

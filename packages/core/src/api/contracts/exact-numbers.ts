@@ -4,7 +4,7 @@
  * Not every number beyond 2^53 is rounded. `JSON.stringify` writes the double 2^60 as 1152921504606847000, which reads
  * back as the same double. So an integer counts as exact if JavaScript prints it with the digits that were received.
  */
-import { placeOf } from './path-part.ts'
+import { placeOf } from '../values/path-part.ts'
 
 /** Thrown for a JSON text with an integer that JavaScript would round. */
 export class RoundedIntegerError extends RangeError {

@@ -1,10 +1,10 @@
 /* Finds out whether a value needs its notes, or its schema restores the types from plain JSON, as `z.coerce.date()` does. */
-import { fieldOf, isObject } from '../contracts/plain-data.ts'
+import { fieldOf, isObject } from '../values/plain-data.ts'
 import { encodeValue, type EncodedValue } from '../values/encode-value.ts'
 import { isSameValue } from '../values/same-value.ts'
 import { storedOf } from '../values/stand-in.ts'
 import { declaredPayloadOf } from './declared-payload.ts'
-import type { Work } from './maybe-async.ts'
+import type { Work } from '../values/maybe-async.ts'
 import { answerOf } from './schema-answer.ts'
 
 /**

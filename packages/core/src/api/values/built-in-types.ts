@@ -1,6 +1,6 @@
 /* The types of JavaScript that keep their type without being registered, and their forms in JSON. */
 import { types } from 'node:util'
-import { isObject } from '../contracts/plain-data.ts'
+import { isObject } from './plain-data.ts'
 
 /** The time to parse an integer grows faster than its length. */
 export const maxBigintDigits = 10_000

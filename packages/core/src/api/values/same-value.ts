@@ -1,5 +1,5 @@
 /* Compares values as they are stored, in any order of their fields. */
-import { isObject, setField, type Fields } from '../contracts/plain-data.ts'
+import { isObject, setField, type Fields } from './plain-data.ts'
 import { encodeValue } from './encode-value.ts'
 import { withNotes } from './notes.ts'
 

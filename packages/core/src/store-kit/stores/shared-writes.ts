@@ -1,5 +1,5 @@
 /* Lets the checkpoints of concurrent workflows share a transaction, and so one round trip and one wait for the disk. */
-import { inFreshContext } from '../../api/handlers/fresh-context.ts'
+import { inFreshContext } from '../../util/process/fresh-context.ts'
 import { onNextTurn } from '../../util/time/event-loop.ts'
 
 const maxWrites = 100
