@@ -1,6 +1,12 @@
 import type { Inbox, InboxReceipt } from '@litebus/core'
 import { shareAbsence, type AppendResult } from '@litebus/core/adapter'
-import { type WriterOptions, createMessageWriter, receiptOf, toCaller } from '@litebus/processing/internal'
+import {
+  type WriterOptions,
+  type WriterWiring,
+  createMessageWriter,
+  receiptOf,
+  toCaller,
+} from '@litebus/processing/internal'
 
 /** Options of {@link createInbox}. */
 export type InboxOptions<TTransaction> = WriterOptions<TTransaction>
@@ -11,7 +17,15 @@ export type InboxOptions<TTransaction> = WriterOptions<TTransaction>
  * @throws OptionsError when the store is not an inbox, or options are not valid.
  */
 export function createInbox<TTransaction>(options: InboxOptions<TTransaction>): Inbox<TTransaction> {
-  const writer = createMessageWriter('inbox', options)
+  return createWiredInbox(options, {})
+}
+
+/** Like `createInbox`, with the settings that only a bus can make. */
+export function createWiredInbox<TTransaction>(
+  options: InboxOptions<TTransaction>,
+  wiring: WriterWiring,
+): Inbox<TTransaction> {
+  const writer = createMessageWriter('inbox', options, wiring)
   const inbox: Inbox<TTransaction> = {
     contracts: Object.freeze(options.contracts.map(({ name, version }) => Object.freeze({ name, version }))),
     allowsUnknownContracts: options.allowUnknownContracts === true,

@@ -2,11 +2,9 @@ import type { Clock, StoredMessage, Telemetry, InboxStore } from '@litebus/core'
 import {
   transportInstruments,
   type GivenUpLog,
-  type GroupsOf,
   type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import { deploymentDelayMs } from '@litebus/processing/internal'
 import type { WaitedMs } from './waits.ts'
@@ -20,7 +18,6 @@ export type UnknownContractPolicy = (
 interface UnknownContractOptions {
   readonly store: Pick<InboxStore, 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
-  readonly forwardTo: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean
   /** Age at which the message becomes a dead letter, in milliseconds. */
   readonly waitMs: number
@@ -45,16 +42,13 @@ const remedy =
  * them, and dead-letters them in the end.
  */
 export function createUnknownContractPolicy(options: UnknownContractOptions): UnknownContractPolicy {
-  const { store, replace, forwardTo, isIgnored, waitMs, waited, clock, givenUp, telemetry } = options
+  const { store, replace, isIgnored, waitMs, waited, clock, givenUp, telemetry } = options
 
-  const byContract = (message: StoredMessage): readonly NewMessage[] | undefined => {
-    const groups = forwardTo?.(message.contractName) ?? []
-    if (groups.length === 0 && !isIgnored(message.contractName)) return undefined
-    return groups.map((group) => forwardedCopy(message, { group }))
-  }
+  const emptyIfIgnored = ({ contractName }: StoredMessage): readonly NewMessage[] | undefined =>
+    isIgnored(contractName) ? [] : undefined
   return async ({ message, lease }, error) => {
     const { id: messageId, contractName, contractVersion, createdAt } = message
-    const rows = await (replace ?? byContract)(message)
+    const rows = await (replace ?? emptyIfIgnored)(message)
     if (rows !== undefined && rows.length > 0)
       return { kind: (await store.forward(lease, rows)) === 'applied' ? 'settled' : 'leaseLost' }
     if (rows !== undefined) {

@@ -11,7 +11,6 @@ import {
   type InboundMessage,
   type PayloadSerializer,
   type WriteItem,
-  type WriteOptions,
 } from '@litebus/core'
 import { readLenientText, storableId } from '@litebus/core/adapter'
 import {
@@ -24,6 +23,7 @@ import {
   propertiesHeader,
   receivedPrefix,
   unreadableContract,
+  type WiredWriteOptions,
 } from '@litebus/core/internal'
 import { failureOfRefusal, keepsTenant, orderingKeyOf } from '@litebus/delivery/internal'
 import { IngressAckPolicy } from './ingress-ack-policy.ts'
@@ -85,7 +85,13 @@ export async function unreadableItem(
     )
     .digest('hex')
   const messageId = sourceId === undefined ? undefined : nameRows(source).idOf(`unreadable ${digest}`)
-  const options = definedOptions<WriteOptions>({ body, bodyIsValidated: true, headers, messageId, sourceId })
+  const options = definedOptions<WiredWriteOptions>({
+    body,
+    bodyIsValidated: true,
+    headers,
+    messageId,
+    sourceId,
+  })
   return { contract: unreadableContract, message: undefined, options }
 }
 

@@ -17,6 +17,7 @@ import {
   keyIdOf,
   wiringOf,
   withWiring,
+  type WiredWriteOptions,
 } from '@litebus/core/internal'
 import type { cipherOf } from '@litebus/processing/internal'
 
@@ -100,7 +101,7 @@ export function unwrap(
   row: HandlerContext | StoredMessage,
 ): WriteItem {
   const { sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers } = row
-  const options = definedOptions<WriteOptions>({
+  const options = definedOptions<WiredWriteOptions>({
     sourceId,
     tenantId,
     orderingKey,

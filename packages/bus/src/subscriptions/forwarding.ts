@@ -2,7 +2,7 @@
 import { silentLogger, type StoredMessage } from '@litebus/core'
 import type { ContractSelector, NewMessage, ServiceInstance } from '@litebus/core/adapter'
 import { defaultGroup, forwardedCopy, lineageOfRow } from '@litebus/core/internal'
-import { createInboxProcessor } from '@litebus/inbox'
+import { createWiredInboxProcessor } from '@litebus/inbox/internal'
 import { combineUnreadableHandlers } from '@litebus/ingress/internal'
 import type { BusPlan } from '../plan/plan.ts'
 import type { ContractView, Subscription } from './subscription-view.ts'
@@ -73,26 +73,32 @@ export async function forwardStranded<TTransaction>(
         stranded.set(group, [...(stranded.get(group) ?? []), contract])
   let hasMore = false
   for (const [group, contracts] of stranded) {
-    await using processor = createInboxProcessor({
-      store: inbox,
-      group,
-      handlers: [combineUnreadableHandlers(new Map())],
-      replaceUnhandled: (message) =>
-        Promise.resolve(
-          contracts.includes(message.contractName) ? replacementOf(message, plan, subscriptions) : undefined,
-        ),
-      // Other handlers may still be subscribed in this group, in a process that is down.
-      handledElsewhere: () =>
-        Promise.resolve(
-          [...subscriptions.views.keys()]
-            .filter((name) => !contracts.includes(name))
-            .map((name) => ({ name })),
-        ),
-      // No handler runs under these leases, so they never make a dead letter.
-      maxAttempts: 1_000_000,
-      clock: plan.options.clock,
-      logger: silentLogger,
-    })
+    await using processor = createWiredInboxProcessor(
+      {
+        store: inbox,
+        group,
+        handlers: [combineUnreadableHandlers(new Map())],
+        // No handler runs under these leases, so they never make a dead letter.
+        maxAttempts: 1_000_000,
+        clock: plan.options.clock,
+        logger: silentLogger,
+      },
+      {
+        replaceUnhandled: (message) =>
+          Promise.resolve(
+            contracts.includes(message.contractName)
+              ? replacementOf(message, plan, subscriptions)
+              : undefined,
+          ),
+        // Other handlers may still be subscribed in this group, in a process that is down.
+        handledElsewhere: () =>
+          Promise.resolve(
+            [...subscriptions.views.keys()]
+              .filter((name) => !contracts.includes(name))
+              .map((name) => ({ name })),
+          ),
+      },
+    )
     const { succeeded } = await processor.processPending()
     hasMore ||= succeeded > 0
   }

@@ -21,6 +21,7 @@ import {
   checkHeaderBounds,
   isReservedHeader,
   isValidDate,
+  type WiredWriteOptions,
 } from '@litebus/core/internal'
 
 /** The names of a set of options; the compiler checks that none is missing. */
@@ -36,7 +37,7 @@ const itemMembers: Readonly<Record<string, true>> = {
 export const batchNames: Names<BatchOptions<unknown>> = { transaction: true }
 
 /** Options of one item of a batch write. */
-export const itemOptionNames: Names<WriteOptions> = {
+export const itemOptionNames: Names<WiredWriteOptions> = {
   messageId: true,
   idempotency: true,
   visibility: true,

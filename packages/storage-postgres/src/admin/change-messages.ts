@@ -9,7 +9,8 @@ import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { deleteRows } from './purge.ts'
 import { requeueLocked } from './requeue.ts'
 import { lockLanes } from './rewind-lanes.ts'
-import { isHeld, selectionSql } from './selection-sql.ts'
+import { selectionSql } from './selection-sql.ts'
+import { isHeld } from '../sql/message-state.ts'
 
 const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
   runNow: 'q.lease_expires_at is null and q.due_at > now()',

@@ -3,7 +3,8 @@ import { selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { isHeld, selectionSql } from './selection-sql.ts'
+import { selectionSql } from './selection-sql.ts'
+import { isHeld } from '../sql/message-state.ts'
 
 /** Rows per statement; more would hold locks and a snapshot for too long. */
 const portion = 5000

@@ -5,7 +5,8 @@ import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
 import { decodeMessage, decodeMetadataIfAny } from '../sql/stored-message.ts'
-import { isHeld, selectionSql, stateOfMessage } from './selection-sql.ts'
+import { selectionSql } from './selection-sql.ts'
+import { isHeld, stateOfMessage } from '../sql/message-state.ts'
 import { milliseconds } from '../sql/time-sql.ts'
 
 /** The last of {@link recordColumns}, which come from the message `m`. */

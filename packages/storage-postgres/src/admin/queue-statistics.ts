@@ -10,7 +10,7 @@ import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
-import { isHeld } from './selection-sql.ts'
+import { isHeld } from '../sql/message-state.ts'
 import { weightedQueue, weightOf } from './weighted-queue.ts'
 
 /**

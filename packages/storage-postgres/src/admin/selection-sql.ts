@@ -9,25 +9,17 @@ import {
 } from '@litebus/core/internal'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { needsKey } from '../schema/encrypted-sql.ts'
+import { isHeld, queuedState, stateOfMessage } from '../sql/message-state.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import { lastError } from './error-text-sql.ts'
 import { rowsWithKeys, tenantsWithKeys } from './idempotency-keys.ts'
-
-/** Whether a queue row is leased. With `now()`, the clock is not read for each row. */
-export const isHeld = 'coalesce(q.lease_expires_at > now(), false)'
 
 /** Whether a queue row counts as backlog: it is due, or has been attempted. */
 export const isBacklog = '(q.attempts > 0 or (q.due_at > now()) is not true)'
 
 /** SQL for `categoryOf`. */
 export const knownCategory: string = `case when x.category in (${failureCategories.map(literal).join(', ')}) then x.category else 'UNKNOWN' end`
-
-/** The state of a queue row. */
-export const queuedState: string = `case when ${isHeld} then 'leased' when q.attempts > 0 then 'retryScheduled' else 'awaiting' end`
-
-/** The state of a message. */
-export const stateOfMessage: string = `case when q.seq is not null then ${queuedState} when x.seq is not null then 'parked' else 'succeeded' end`
 
 /** SQL for `waitMs` of a done row, given when its message was stored. */
 export function waitMsOf(done: string, createdAt: string): string {

@@ -20,13 +20,12 @@ import {
 import {
   currentStepOf,
   isBacklog,
-  isHeld,
   joinsOf,
   selectionSql,
   waitMsOf,
   type SelectionSql,
-  queuedState,
 } from '../admin/selection-sql.ts'
+import { isHeld, queuedState } from '../sql/message-state.ts'
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { blockingLetters, rowsOfLane, selectsLanes } from '../schema/current/function-parts.ts'
 import { needsLifetime } from '../schema/current/lifetime-parts.ts'

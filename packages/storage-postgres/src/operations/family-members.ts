@@ -1,6 +1,7 @@
 import type { FamilyMember, StepOutline } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
-import { anyUuid, isHeld, joinsOf } from '../admin/selection-sql.ts'
+import { anyUuid, joinsOf } from '../admin/selection-sql.ts'
+import { isHeld } from '../sql/message-state.ts'
 import { onCancelOf } from '../schema/current/lifetime-parts.ts'
 import { isListedStep, stepFields, stepValue, unreceivedSignals } from '../schema/current/step-rows.ts'
 import { literal, type Names } from '../sql/names.ts'

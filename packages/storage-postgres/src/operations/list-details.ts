@@ -1,7 +1,8 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
 import type { Axis, WorkStore } from '@litebus/core/adapter'
 import { isLookup, isUuid, selectionOfWork } from '@litebus/core/internal'
-import { currentStepOf, isHeld, selectionSql, tablesOf } from '../admin/selection-sql.ts'
+import { currentStepOf, selectionSql, tablesOf } from '../admin/selection-sql.ts'
+import { isHeld } from '../sql/message-state.ts'
 import { lineOrder } from '../schema/current/line.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

@@ -3,7 +3,7 @@ import { fieldOf, isObject } from '../values/plain-data.ts'
 import { encodeValue, type EncodedValue } from '../values/encode-value.ts'
 import { isSameValue } from '../values/same-value.ts'
 import { storedOf } from '../values/stand-in.ts'
-import { declaredPayloadOf } from './declared-payload.ts'
+import { declaredPayloadOf } from '../declarations/declared-payload.ts'
 import type { Work } from '../values/maybe-async.ts'
 import { answerOf } from './schema-answer.ts'
 

@@ -1,4 +1,4 @@
-import { stateOfMessage } from '../../admin/selection-sql.ts'
+import { stateOfMessage } from '../../sql/message-state.ts'
 import type { Names } from '../../sql/names.ts'
 import { onePlan, rowByRow } from './function-parts.ts'
 import { onCancelOf } from './lifetime-parts.ts'
