@@ -95,7 +95,14 @@ export function contextOf<TTransaction>(
   const inherited = groups.find((group) => group.name === handler.group)?.options.finalErrors
   const finalErrors = { ...inherited, ...handler.finalErrors }
   const host: StepHost = {
-    attempts: { timeoutMs: Infinity, finalErrors, decide: refuse, setTimed: ignore, restart: ignore },
+    attempts: {
+      timeoutMs: Infinity,
+      finalErrors,
+      decide: refuse,
+      spareSlot: () => undefined,
+      setTimed: ignore,
+      restart: ignore,
+    },
     acceptsSteps: true,
     hasBegun: true,
     payload: {
