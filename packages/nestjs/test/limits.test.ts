@@ -24,7 +24,7 @@ it('applies the rate of a group to the steps of a workflow', async () => {
   class Summaries {
     @OnWorkflow(placed)
     async write(_: Order, { step }: WorkflowContext) {
-      for (const name of ['a', 'b']) await step(name, () => seen.push(name), { rateLimitOf: 'ai' })
+      for (const name of ['a', 'b']) await step(name, () => seen.push(name), { limitsOf: 'ai' })
     }
   }
   const groups = { ai: { rateLimit: { max: 1, perMs: 60_000 }, stepsOnly: true } }

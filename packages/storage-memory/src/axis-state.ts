@@ -104,9 +104,15 @@ export class AxisState {
     this.onWakeUp?.()
   }
 
+  /** Deletes the ticket of one step of a job, or all its tickets. */
+  dropTickets(row: Row, step?: string): void {
+    if (row.hasTickets === true) for (const { tickets } of this.groups.values()) tickets.drop(row, step)
+  }
+
   /** Takes a row out of the queue. */
   dequeue(row: Row, place: 'dead' | 'done' | 'gone'): void {
     this.wakeParent(row)
+    this.dropTickets(row)
     this.queued -= 1
     row.place = place
     row.progress = undefined

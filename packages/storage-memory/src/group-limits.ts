@@ -1,40 +1,61 @@
-import type { ProcessorLimits, RateBucket } from '@litebus/core/adapter'
-import { burstOf, type Allowance } from '@litebus/core/internal'
+import type { RateLimit, TenantLimit } from '@litebus/core'
+import type { LimitCounter } from '@litebus/core/adapter'
+import { burstOf, tokensOf, type Allowance } from '@litebus/core/internal'
 import { isHeld, type Row } from './row.ts'
 
-type Limits = Pick<ProcessorLimits, 'globalConcurrency' | 'rateLimit'>
+/** The slots and tokens that lease calls leave to steps. */
+export interface StepShare {
+  readonly slots: number
+  readonly tokens: number
+}
 
-/** The token bucket and the concurrency slots of one group, or of one tenant in it. */
+/** The token bucket, the concurrency slots and the hold of one group, or of one tenant in it. */
 export class GroupLimits {
   readonly #leased = new Set<Row>()
-  bucket: RateBucket = { tokens: Infinity, countedAt: 0, nextTurnAt: 0, heldUntil: 0 }
+  #tokens = Infinity
+  #chargedAt = 0
   #fullAt = 0
+  heldUntil = 0
 
-  /** What the limits of a request allow now. */
-  allowance(request: Limits, now: number): Allowance {
+  /** Its state, without the slots of steps. */
+  counter(now: number): LimitCounter {
     for (const row of this.#leased) if ((row.lease ?? row.lostLease) === undefined) this.#leased.delete(row)
-    const held = [...this.#leased].filter((row) => isHeld(row, now)).length
-    return { slots: (request.globalConcurrency ?? Infinity) - held, tokens: this.#tokensAt(request, now) }
+    return {
+      usedSlots: [...this.#leased].filter((row) => isHeld(row, now)).length,
+      tokens: this.#tokens,
+      chargedAgoMs: now - this.#chargedAt,
+      heldForMs: Math.max(0, this.heldUntil - now),
+    }
+  }
+
+  /** What these limits allow a lease call now. */
+  allowance({ concurrency = Infinity, rateLimit }: TenantLimit, steps: StepShare, now: number): Allowance {
+    const counter = this.counter(now)
+    return {
+      slots: concurrency - counter.usedSlots - steps.slots,
+      tokens: tokensOf(counter, rateLimit) - steps.tokens,
+      heldForMs: counter.heldForMs,
+    }
   }
 
   /** Charges a leased row. */
-  charge(request: Limits, row: Row, now: number): void {
-    if (request.globalConcurrency !== undefined) this.#leased.add(row)
-    if (request.rateLimit === undefined) return
-    this.bucket = { ...this.bucket, tokens: this.#tokensAt(request, now) - 1, countedAt: now }
-    this.#fullAt = now + (burstOf(request.rateLimit) * request.rateLimit.perMs) / request.rateLimit.max
+  charge({ concurrency, rateLimit }: TenantLimit, row: Row, now: number): void {
+    if (concurrency !== undefined) this.#leased.add(row)
+    this.takeTokens(rateLimit, 1, now)
+  }
+
+  takeTokens(rate: RateLimit | undefined, count: number, now: number): void {
+    if (rate === undefined) return
+    this.#tokens = tokensOf({ tokens: this.#tokens, chargedAgoMs: now - this.#chargedAt }, rate) - count
+    this.#chargedAt = now
+    this.#fullAt = now + ((burstOf(rate) - Math.min(0, this.#tokens)) * rate.perMs) / rate.max
   }
 
   /** Whether new counters would allow the same. */
   isIdle(now: number): boolean {
-    return now >= this.#fullAt && [...this.#leased].every((row) => (row.lease ?? row.lostLease) === undefined)
-  }
-
-  #tokensAt({ rateLimit }: Limits, now: number): number {
-    if (rateLimit === undefined) return Infinity
-    return Math.min(
-      burstOf(rateLimit),
-      this.bucket.tokens + (Math.abs(now - this.bucket.countedAt) * rateLimit.max) / rateLimit.perMs,
+    return (
+      now >= Math.max(this.#fullAt, this.heldUntil) &&
+      [...this.#leased].every((row) => (row.lease ?? row.lostLease) === undefined)
     )
   }
 }

@@ -6,6 +6,7 @@ import type { Lane } from './lane.ts'
 import type { Row } from './row.ts'
 import { TenantCounters } from './tenant-counters.ts'
 import { TenantTurns } from './tenant-turns.ts'
+import { Tickets } from './tickets.ts'
 
 /** The waiting and leased rows of one handler group. */
 export class GroupQueue {
@@ -17,7 +18,10 @@ export class GroupQueue {
   readonly lost: Set<Row> = new Set<Row>()
   readonly lanes: Map<string, Lane> = new Map<string, Lane>()
   readonly limits: GroupLimits = new GroupLimits()
-  readonly tenants: TenantCounters = new TenantCounters()
+  readonly tickets: Tickets = new Tickets()
+  /** The `version` of its line of tickets. */
+  calls = 0
+  readonly tenants: TenantCounters = new TenantCounters(this.tickets)
   readonly priorities: PriorityTurns = new PriorityTurns()
   readonly turns: Readonly<Record<Priority, TenantTurns>> = {
     high: new TenantTurns(),

@@ -12,11 +12,12 @@ import {
   leaseExpired,
   leaseRequestDefaults,
   allowedCount,
-  hasGroupLimit,
+  hasAnyLimit,
   keyOwnerOf,
   limitedBatch,
   matchesFilter,
   maxPerKeyOf,
+  type Allowance,
 } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { DueHeap } from './due-heap.ts'
@@ -63,20 +64,26 @@ export function leaseSuspect(state: AxisState, request: LeaseRequest, now: numbe
 
 /** The result of a request if the limits of its group allow no lease now. */
 export function batchAtLimit(state: AxisState, request: LeaseRequest, now: number): LeaseBatch | undefined {
-  if (!hasGroupLimit(request)) return undefined
+  if (!hasAnyLimit(request)) return undefined
   assertLeaseRequest(request)
   request.signal?.throwIfAborted()
-  const allowance = state.queueOf(request).limits.allowance(request, now)
+  const allowance = allowanceOf(state.queueOf(request), request, now)
   if (allowedCount(request, allowance) > 0) return undefined
   const pass = startPass(state, request, now)
   const batch = limitedBatch(request, allowance, hasDue(pass) || findSuspect(pass) !== undefined)
   return { ...batch, parked: pass.parked.length, parkedMessages: pass.parked }
 }
 
+function allowanceOf({ limits, tickets }: GroupQueue, request: LeaseRequest, now: number): Allowance {
+  if (!hasAnyLimit(request)) return { slots: Infinity, tokens: Infinity, heldForMs: 0 }
+  const { globalConcurrency: concurrency, rateLimit } = request
+  return limits.allowance({ concurrency, rateLimit }, tickets.share(now), now)
+}
+
 /** Ends lost leases, and reduces the request to what the limits of its group allow. */
 function startPass(state: AxisState, request: LeaseRequest, now: number): Pass {
   const queue = state.queueOf(request)
-  const limit = allowedCount(request, queue.limits.allowance(request, now))
+  const limit = allowedCount(request, allowanceOf(queue, request, now))
   const pass: Pass = { state, queue, request: { ...request, limit }, now, taken: [], bytes: 0, parked: [] }
   queue.tenants.deleteIdle(now)
   endLostLeases(pass)
@@ -90,7 +97,7 @@ function take({ state, queue, request, now }: Pass, row: Row): LeasedEnvelope {
   row.lease = { owner: request.owner, generation, expiresAt: now + request.leaseMs }
   row.lostLease = undefined
   row.attempts += 1
-  queue.limits.charge(request, row, now)
+  queue.limits.charge({ concurrency: request.globalConcurrency, rateLimit: request.rateLimit }, row, now)
   queue.tenants.charge(request, row, now)
   queue.lost.delete(row)
   leasedLike(state, row).add(row)

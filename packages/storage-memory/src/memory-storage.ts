@@ -19,6 +19,7 @@ import { createMemoryDedup, DedupState } from './dedup.ts'
 import { storeInTurn, timersInTurn } from './in-turn.ts'
 import { createMemoryInstances } from './instances.ts'
 import { createMemoryJobs } from './jobs.ts'
+import { createMemoryLimits } from './limit-store.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
@@ -158,14 +159,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...timers.inbox,
         jobs,
         output: createMemoryOutput(axes.inbox.state),
-        rates: {
-          change(group, change) {
-            const { limits } = axes.inbox.state.queueOf({ group })
-            const { bucket, result } = change(limits.bucket, resolved.clock.now())
-            limits.bucket = bucket
-            return Promise.resolve(result)
-          },
-        },
+        limits: createMemoryLimits(axes.inbox.state, resolved.clock),
         rerunCopies: createMemoryRerunCopies(axes.inbox.state),
         steps,
         sagas: sagas.store,

@@ -49,6 +49,8 @@ export interface Row {
   /** Once its payload is deleted: the message whose handler has sent it. */
   senderId?: string | undefined
   steps?: Map<string, StepRecord> | undefined
+  /** Whether a group may have tickets of its steps. */
+  hasTickets?: boolean
   /** Whether a step with a `writer` was saved. */
   hasWriter?: boolean | undefined
   /** Present once a workflow has opened it, or has written one of its steps. */

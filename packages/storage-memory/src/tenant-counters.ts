@@ -2,29 +2,43 @@ import type { LeaseRequest } from '@litebus/core/adapter'
 import { limitOfTenant, nextTokenInMs } from '@litebus/core/internal'
 import { GroupLimits } from './group-limits.ts'
 import { tenantOf, type Row } from './row.ts'
+import type { Tickets } from './tickets.ts'
 
-/** The slots and tokens of the tenants of one group. */
+/** The slots, tokens and holds of the tenants of one group. */
 export class TenantCounters {
   readonly #counters = new Map<string, GroupLimits>()
+  readonly #tickets: Tickets
+
+  constructor(tickets: Tickets) {
+    this.#tickets = tickets
+  }
+
+  /** The counter of a tenant, which is made if there is none. */
+  of(tenant: string): GroupLimits {
+    const counter = this.#counters.get(tenant) ?? new GroupLimits()
+    this.#counters.set(tenant, counter)
+    return counter
+  }
 
   /** The time until the tenant of a row may lease it: 0 for now, and `Infinity` if it only lacks a slot. */
   waitMs({ tenantLimits }: LeaseRequest, row: Row, now: number): number {
-    const limit = limitOfTenant(tenantLimits, tenantOf(row))
-    const counter = this.#counters.get(tenantOf(row))
-    if (limit === undefined || counter === undefined) return 0
-    const { concurrency: globalConcurrency, rateLimit } = limit
-    const { slots, tokens } = counter.allowance({ globalConcurrency, rateLimit }, now)
-    if (rateLimit !== undefined && tokens < 1) return nextTokenInMs(rateLimit, tokens)
+    const tenant = tenantOf(row)
+    if (tenantLimits === undefined || tenant === '') return 0
+    const limit = limitOfTenant(tenantLimits, tenant) ?? {}
+    const { slots, tokens, heldForMs } = this.of(tenant).allowance(limit, this.#tickets.share(now, tenant), now)
+    if (heldForMs > 0) return heldForMs
+    if (limit.rateLimit !== undefined && tokens < 1) return nextTokenInMs(limit.rateLimit, tokens)
     return slots < 1 ? Infinity : 0
   }
 
   /** Charges a leased row. */
   charge({ tenantLimits }: LeaseRequest, row: Row, now: number): void {
     const limit = limitOfTenant(tenantLimits, tenantOf(row))
-    if (limit === undefined) return
-    const counter = this.#counters.get(tenantOf(row)) ?? new GroupLimits()
-    counter.charge({ globalConcurrency: limit.concurrency, rateLimit: limit.rateLimit }, row, now)
-    this.#counters.set(tenantOf(row), counter)
+    if (limit !== undefined) this.of(tenantOf(row)).charge(limit, row, now)
+  }
+
+  endHolds(): void {
+    for (const counter of this.#counters.values()) counter.heldUntil = 0
   }
 
   /** Deletes the counters that have all their slots and tokens. */

@@ -53,7 +53,7 @@ import { createDedupStore } from './dedup/dedup-store.ts'
 import { openServer, type Server } from './installation.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { createOutputStore } from './jobs/output-store.ts'
-import { createRateStore } from './lease/rate-store.ts'
+import { createLimitStore } from './lease/limit-store.ts'
 import { createStepStore } from './jobs/step-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -195,7 +195,7 @@ function storageOf<TTransaction>(
     ...store,
     renew: async (leases, leaseMs) => inTurn('', () => store.renew(leases, leaseMs)),
     output: { ...output, append: async (batches) => inTurn('', () => output.append(batches)) },
-    rates: createRateStore(installation.inbox),
+    limits: createLimitStore(installation.inbox),
     ...timers.inbox,
     jobs: createJobStore(installation.inbox, timers.jobs),
     rerunCopies: createRerunCopies(installation.inbox),

@@ -27,7 +27,7 @@ export const writeReport = defineWorkflow({
           }
           return count
         },
-        { rateLimitOf: 'model' },
+        { limitsOf: 'model' },
       )
     return { words }
   },

@@ -65,7 +65,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
           for (const value of [step, 'end']) reportOutput(value)
           return step
         },
-        isLimited ? { rateLimitOf: 'fares' } : {},
+        isLimited ? { limitsOf: 'fares' } : {},
       )
     if (name === 'legs') {
       const ends = await context.runAll(

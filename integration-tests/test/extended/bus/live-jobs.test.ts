@@ -61,7 +61,7 @@ describe(`on ${databaseKind}`, () => {
       defineHandler({ contract: call, group: 'ai', handle: () => void calls.push('handler') }),
       defineWorkflow({
         contract: write,
-        handle: (_, { step }) => step('ask', () => calls.push('step'), { rateLimitOf: 'ai' }),
+        handle: (_, { step }) => step('ask', () => calls.push('step'), { limitsOf: 'ai' }),
       }),
     ]
     const groups = { ai: { rateLimit: { max: 100, perMs: 1000 } } }

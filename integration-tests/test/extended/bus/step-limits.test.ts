@@ -1,8 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, type BusOptions, type StepOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, postpone, silentLogger } from '@litebus/core'
-import { createOperations } from '@litebus/operations'
+import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -35,7 +36,7 @@ const paging = (
     },
   })
 
-describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
+describe.each(storageKinds)('the limits of steps in %s', (kind) => {
   async function open(options: Options) {
     const scope = new AsyncDisposableStack()
     const data = scope.use(await testStorage(kind))
@@ -44,8 +45,8 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
   }
 
   describe.each([
-    ['a group of steps', { rateLimitOf: 'ai' }, { stepsOnly: true }, {}],
-    ['a group of steps, in parallel', { rateLimitOf: 'ai' }, { stepsOnly: true }, { isParallel: true }],
+    ['a group of steps', { limitsOf: 'ai' }, { stepsOnly: true }, {}],
+    ['a group of steps, in parallel', { limitsOf: 'ai' }, { stepsOnly: true }, { isParallel: true }],
     ['the own group', {}, {}, { group: 'ai' }],
     ['the own group, in parallel', {}, {}, { group: 'ai', isParallel: true }],
   ])('with the limit on %s', (_, options, group, shape) => {
@@ -106,7 +107,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
           defineWorkflow({
             contract: summarize,
             handle: (_, { step }) =>
-              step('call', ({ attempt }) => call('step', attempt), { rateLimitOf: 'ai' }),
+              step('call', ({ attempt }) => call('step', attempt), { limitsOf: 'ai' }),
           }),
           defineHandler({
             contract: ask,
@@ -128,7 +129,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     },
   )
 
-  it('leave the slots and other steps free while steps wait, and forget the turns of cancelled jobs', async () => {
+  it('leave the slots and other steps free while steps wait, and forget the tickets of cancelled jobs', async () => {
     let [calls, bills] = [0, 0]
     const billing = defineWorkflow({
       contract: bill,
@@ -138,7 +139,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     })
     await using bus = await open({
       groups: { ai: { stepsOnly: true, rateLimit: hourly } },
-      handlers: [paging(() => ++calls, { rateLimitOf: 'ai' }), billing],
+      handlers: [paging(() => ++calls, { limitsOf: 'ai' }), billing],
     })
     const receipts = await bus.sendBatch(summarize, entries(kind === 'memory' ? 1000 : 100))
     await bus.runUntilIdle()
@@ -146,6 +147,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     expect({ calls, bills }).toEqual({ calls: 1, bills: 1 })
 
     for (const { id } of receipts) await bus.jobOf(summarize, id).cancel()
+    expect(await bus.storage.inbox.limits.countTickets('ai', 10)).toBe(0)
     await bus.advance(hourMs + 2000)
     await bus.deliver(summarize, 1)
     expect(calls).toBe(2)
@@ -166,7 +168,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
       storage: data.open(),
       logger: silentLogger,
       groups: { ai: { rateLimit: { max: 200, perMs: 1000, burst: 1 } } },
-      handlers: [paging(() => order.push('step'), { rateLimitOf: 'ai', cost: 50 }), handler],
+      handlers: [paging(() => order.push('step'), { limitsOf: 'ai', cost: 50 }), handler],
     })
     await bus.start()
     await bus.sendBatch(ask, entries(20))
@@ -176,56 +178,253 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     expect(new Set(order)).toEqual(new Set(['handler', 'step']))
   })
 
-  it('charge the cost of each attempt, nothing for a replay, and nothing with rateLimitOf: false', async () => {
+  it('charge the cost of each attempt, nothing for a replay, and nothing with limitsOf: false', async () => {
     const calls: string[] = []
     const workflow = defineWorkflow({
       contract: summarize,
       group: 'ai',
       async handle(_, { step }) {
         await step('large', () => calls.push('large'), { cost: 3 })
-        await step('free', () => calls.push('free'), { rateLimitOf: false })
+        await step('free', () => calls.push('free'), { limitsOf: false })
         await step('small', () => calls.push('small'))
       },
     })
-    await using bus = await open({ groups: { ai: { rateLimit: hourly } }, handlers: [workflow] })
+    const rateLimit = { max: 3, perMs: 3 * hourMs, burst: 1 }
+    await using bus = await open({ groups: { ai: { rateLimit } }, handlers: [workflow] })
     await bus.deliver(summarize, 0)
     await bus.advance(2.5 * hourMs)
     expect(calls).toEqual(['large', 'free'])
     await bus.advance(hourMs)
     expect(calls).toEqual(['large', 'free', 'small'])
   })
+
+  it('fail a step whose cost can never fit before its work, and go on with the others', async () => {
+    const calls: unknown[] = []
+    const workflow = defineWorkflow({
+      contract: summarize,
+      async handle(cost, { step }) {
+        await step('read', () => calls.push(cost), { limitsOf: 'ai', cost }).catch((error: unknown) => {
+          calls.push((error as { code: string }).code)
+        })
+      },
+    })
+    const groups = { ai: { stepsOnly: true, rateLimit: { max: 10, perMs: hourMs } } }
+    await using bus = await open({ groups, handlers: [workflow] })
+    await bus.deliver(summarize, 11)
+    await bus.deliver(summarize, 10)
+    expect(calls).toEqual(['COST_ABOVE_LIMIT', 10])
+  })
+
+  it.each([
+    ['a group of steps', { limitsOf: 'ai' }, { stepsOnly: true }, 'default'],
+    ['the own group', {}, {}, 'ai'],
+  ])('finish older workflows first, with the limit on %s', async (_, options, more, group) => {
+    const calls: number[] = []
+    const workflow = defineWorkflow({
+      contract: summarize,
+      group,
+      async handle(n, { step }) {
+        for (const page of range(3)) await step(`page ${String(page)}`, () => calls.push(n), options)
+      },
+    })
+    await using bus = await open({ groups: { ai: { ...more, rateLimit: hourly } }, handlers: [workflow] })
+    for (const n of range(3)) await bus.send(summarize, n)
+    await bus.advance(9 * hourMs)
+    expect(calls.slice(1)).toEqual([...calls.slice(1)].sort())
+    expect(calls).toHaveLength(9)
+  })
+
+  it("serve a tenant after one call of another tenant's backlog, and an urgent job before both", async () => {
+    const calls: unknown[] = []
+    const workflow = defineWorkflow({
+      contract: summarize,
+      async handle(_, { step, tenantId }) {
+        await step('call', () => calls.push(tenantId), { limitsOf: 'ai' })
+      },
+    })
+    await using bus = await open({ groups: { ai: { stepsOnly: true, rateLimit: hourly } }, handlers: [workflow] })
+    await bus.sendBatch(summarize, entries(40), { tenantId: 'large' })
+    await bus.runUntilIdle()
+    await bus.deliver(summarize, 0, { tenantId: 'small' })
+    await bus.deliver(summarize, 0, { tenantId: 'urgent', priority: 'high' })
+    await bus.advance(3.5 * hourMs)
+    expect(calls.toSorted()).toEqual(['large', 'large', 'small', 'urgent'])
+    expect(calls[1]).toBe('urgent')
+  })
+
+  it.each([
+    ['a group of steps', { limitsOf: 'ai' }, { stepsOnly: true }, 'default'],
+    ['the own group', {}, {}, 'ai'],
+  ])('hold only the key of a step with holdKey, in %s', async (_, options, more, group) => {
+    const calls: string[] = []
+    const workflow = defineWorkflow({
+      contract: summarize,
+      group,
+      async handle(host, { step }) {
+        const limitKey = `host ${String(host)}`
+        const call = () => (calls.push(limitKey) === 1 ? postpone({ afterMs: 600_000, holdKey: true }) : undefined)
+        await step('call', call, { ...options, limitKey })
+      },
+    })
+    await using bus = await open({ groups: { ai: { ...more, tenantLimits: { concurrency: 1 } } }, handlers: [workflow] })
+    for (const host of [1, 1, 2]) await bus.deliver(summarize, host)
+    await bus.advance(300_000)
+    expect(calls).toEqual(['host 1', 'host 2'])
+    await bus.advance(310_000)
+    expect(calls).toEqual(['host 1', 'host 2', 'host 1', 'host 1'])
+  })
+
+  it.each(['step', 'handler'])('follow the plan of a tenant for a %s, and a change of it within a minute', async (user) => {
+    const calls: unknown[] = []
+    const paying = new Set(['rich'])
+    const overrides = (tenant: string) =>
+      Promise.resolve(paying.has(tenant) ? { rateLimit: { max: 1000, perMs: 1000 } } : undefined)
+    const call = ({ tenantId }: { tenantId?: string }) => void calls.push(tenantId)
+    await using bus = await open({
+      groups: { ai: { tenantLimits: { rateLimit: hourly, overrides } } },
+      handlers: [
+        defineWorkflow({ contract: summarize, handle: (_, { step }) => step('call', call, { limitsOf: 'ai' }) }),
+        defineHandler({ contract: ask, group: 'ai', handle: (_, context) => call(context) }),
+      ],
+    })
+    for (const tenantId of ['rich', 'poor']) await bus.sendBatch(user === 'step' ? summarize : ask, entries(3), { tenantId })
+    await bus.advance(30_000)
+    expect(calls.toSorted()).toEqual(['poor', 'rich', 'rich', 'rich'])
+    paying.add('poor')
+    for (let seconds = 0; seconds < 60; seconds += 10) await bus.advance(10_000)
+    expect(calls).toHaveLength(6)
+  })
+
+  it('delete the ticket of a step that is aborted', async () => {
+    const workflow = defineWorkflow({
+      contract: summarize,
+      async handle(_, { step, sleep }) {
+        const deadline = new AbortController()
+        void sleep('deadline', 60_000).then(() => deadline.abort())
+        await step('first', () => 1, { limitsOf: 'ai' })
+        await step('second', () => 2, { limitsOf: 'ai', signal: deadline.signal }).catch(() => undefined)
+        await sleep('rest', 10 * hourMs)
+      },
+    })
+    await using bus = await open({ groups: { ai: { stepsOnly: true, rateLimit: hourly } }, handlers: [workflow] })
+    await bus.deliver(summarize, 0)
+    const before = await bus.storage.inbox.limits.countTickets('ai', 10)
+    await bus.advance(61_000)
+    expect([before, await bus.storage.inbox.limits.countTickets('ai', 10)]).toEqual([1, 0])
+  })
+
+  it.each<[string, NonNullable<Options['groups']>, StepOptions, boolean]>([
+    ['the limiting group', { ai: { stepsOnly: true, globalConcurrency: 1 } }, { limitsOf: 'ai' }, true],
+    ['a key', { ai: { stepsOnly: true, tenantLimits: { concurrency: 1 } } }, { limitsOf: 'ai', limitKey: 'a' }, true],
+    ['the own group', { default: { globalConcurrency: 1 } }, { limitsOf: 'default' }, true],
+    ['the own group with a rate', { default: { globalConcurrency: 1, rateLimit: { max: 50, perMs: 1000 } } }, {}, true],
+    ['a key of the own group', { default: { tenantLimits: { concurrency: 1 } } }, { limitKey: 'a' }, true],
+    [
+      'the group of the workflow',
+      { default: { globalConcurrency: 1 }, ai: { stepsOnly: true, rateLimit: { max: 50, perMs: 1000 } } },
+      { limitsOf: 'ai' },
+      false,
+    ],
+  ])('finish all jobs one call at a time on two instances, with a concurrency of 1 on %s', async (_, groups, options, isParallel) => {
+    await using scope = new AsyncDisposableStack()
+    const data = scope.use(await testStorage(kind))
+    const seen = { running: 0, most: 0, calls: 0 }
+    const call = async () => {
+      seen.most = Math.max(seen.most, ++seen.running)
+      await delay(20)
+      seen.running -= 1
+      seen.calls += 1
+    }
+    const handlers = [paging(call, options, { isParallel })]
+    const start = async () => {
+      const bus = createBus({ storage: data.open(), logger: silentLogger, worker: { pollMs: 50 }, groups, handlers })
+      await scope.use(bus).start()
+      return bus
+    }
+    const [bus] = [await start(), await start()]
+    for (const { id } of await bus.sendBatch(summarize, entries(4, 3)))
+      expect(await bus.jobOf(summarize, id).wait({ timeoutMs: 60_000 })).toMatchObject({ state: 'succeeded' })
+    expect(seen).toEqual({ running: 0, most: 1, calls: 12 })
+  })
+
+  it('let steps and a backlog of handlers share one slot', async () => {
+    await using data = await testStorage(kind)
+    const order: string[] = []
+    const handler = defineHandler({
+      contract: ask,
+      group: 'ai',
+      async handle(_, { send }) {
+        order.push('handler')
+        await send(ask, 0)
+      },
+    })
+    await using bus = createBus({
+      storage: data.open(),
+      logger: silentLogger,
+      groups: { ai: { globalConcurrency: 1 } },
+      handlers: [paging(() => order.push('step'), { limitsOf: 'ai' }), handler],
+    })
+    await bus.start()
+    await bus.sendBatch(ask, entries(5))
+    await bus.sendBatch(summarize, entries(4, 200))
+    await until(() => order.join().split('step,handler').length > 4)
+    expect(order.filter((one) => one === 'step').length).toBeLessThan(800)
+  })
+
+  it('are worked off by drain, as far as their turns come in time', async () => {
+    await using data = await testStorage(kind)
+    let calls = 0
+    await using bus = createBus({
+      storage: data.open(),
+      logger: silentLogger,
+      groups: { ai: { stepsOnly: true, globalConcurrency: 1, rateLimit: { max: 5, perMs: 1000 } } },
+      handlers: [paging(() => ++calls, { limitsOf: 'ai' })],
+    })
+    await bus.start()
+    await bus.sendBatch(summarize, entries(3, 2))
+    await bus.drain(60_000)
+    expect(calls).toBe(6)
+  })
+
+  it("stop during an operator's pause, and follow a raised limit although they already wait", async () => {
+    await using data = await testStorage(kind)
+    let calls = 0
+    await using bus = createBus({
+      storage: data.open(),
+      logger: silentLogger,
+      groups: { ai: { stepsOnly: true, rateLimit: hourly } },
+      handlers: [paging(() => ++calls, { limitsOf: 'ai' })],
+    })
+    await bus.start()
+    await bus.sendBatch(summarize, entries(3, 2))
+    await bus.drain()
+    const operations = createServiceOperations({ storage: bus.storage })
+    const change = { group: 'ai', actor: 'ann', reason: 'a new plan' }
+    await operations.pause(change)
+    await operations.setLimits({ ...change, rateLimit: { max: 1000, perMs: 1000 } })
+    await bus.drain()
+    expect(calls).toBe(1)
+    await operations.resume(change)
+    await until(() => calls === 6)
+  })
 })
 
-describe('the rate limits of steps', () => {
+describe('the limits of steps', () => {
   const groups = { ai: { stepsOnly: true, rateLimit: hourly } }
-
-  it("follow an operator's rate, also in a group without handlers", async () => {
-    let calls = 0
-    const handlers = [paging(() => ++calls, { rateLimitOf: 'ai' })]
-    await using bus = createBus({ storage: memoryStorage(), logger: silentLogger, groups, handlers })
-    await bus.start()
-    const operations = createOperations({ storage: bus.storage })
-    await operations.setLimits({
-      group: 'ai',
-      rateLimit: { max: 1000, perMs: 1000 },
-      actor: 'ann',
-      reason: 'new plan',
-    })
-    const { id } = await bus.send(summarize, 3)
-    await bus.jobOf(summarize, id).wait({ timeoutMs: 30_000 })
-    expect(calls).toBe(3)
-  })
 
   it.each<[StepOptions, string]>([
     [
-      { rateLimitOf: 'al' },
-      'expected a group with a rateLimit in rateLimitOf of the step "page 0", found al',
+      { limitsOf: 'al' },
+      'expected a group with a limit in limitsOf of the step "page 0", found al',
     ],
-    [{ rateLimitOf: 'default' }, 'found default'],
-    [{ rateLimitOf: 'constructor' }, 'found constructor'],
-    [{ rateLimitOf: 'ai', cost: 0 }, 'a positive number as the cost'],
-    [{ rateLimitOf: 'ai', cost: Number.NaN }, 'a positive number as the cost'],
+    [{ limitsOf: 'default' }, 'found default'],
+    [{ limitsOf: 'constructor' }, 'found constructor'],
+    [{ limitsOf: 'ai', cost: 0 }, 'a positive number as the cost'],
+    [{ limitsOf: 'ai', cost: Number.NaN }, 'a positive number as the cost'],
     [{ cost: 2 }, 'expected a rate limit for the cost'],
+    [{ limitKey: 'a' }, 'expected tenantLimits for the limitKey'],
+    [{ limitsOf: 'ai', limitKey: '' }, 'as the limitKey'],
+    [{ rateLimitOf: 'ai' } as StepOptions, 'write limitsOf'],
   ])('refuse %j', async (options, text) => {
     await using bus = await createTestBus({
       logger: silentLogger,
@@ -238,18 +437,18 @@ describe('the rate limits of steps', () => {
     ])
   })
 
-  it('fail an attempt whose hold has no limit', async () => {
-    const held = () => postpone({ afterMs: 0, holdGroup: true })
+  it.each(['holdGroup', 'holdKey'])('fail an attempt whose %s has no limit', async (hold) => {
+    const held = () => postpone({ afterMs: 0, [hold]: true })
     const handlers = [paging(held), defineHandler({ contract: ask, handle: held })]
     await using bus = await createTestBus({ logger: silentLogger, worker: { maxAttempts: 2 }, handlers })
     await bus.deliver(summarize, 1)
     await bus.deliver(ask, 1)
-    const letter = { code: 'HOLD_WITHOUT_RATE_LIMIT', error: expect.stringContaining('expected a rateLimit') }
+    const letter = { code: 'HOLD_WITHOUT_RATE_LIMIT', error: expect.stringContaining(`for ${hold}`) }
     expect(await bus.deadLetters()).toMatchObject([letter, letter])
   })
 
   it.each<[NonNullable<Options['groups']>, string]>([
-    [{ ai: { stepsOnly: true } }, 'expected a rateLimit in the group ai'],
+    [{ ai: { stepsOnly: true } }, 'or tenantLimits in the group ai'],
     [{ ai: { stepsOnly: true, rateLimit: { max: 0, perMs: 1 } } }, 'groups.ai.rateLimit.max'],
     [{ ai: { stepsOnly: true, rateLimit: hourly, concurrency: 2 } }, 'found concurrency'],
     [{ default: { stepsOnly: true, rateLimit: hourly } }, 'since it gets messages'],

@@ -62,15 +62,20 @@ async function runDueWork<TTransaction>(
 ): Promise<void> {
   const changes = (): number =>
     runtimes
-      .flatMap(({ workers, relays, senders }) => [
+      .flatMap(({ workers, relays, senders, limits }) => [
         senders.writes.count,
+        limits.calls(),
         ...[...workers, ...relays].map(({ engine }) => engine.outcomes ?? 0),
       ])
       .reduce((sum, count) => sum + count)
   for (let waits = 0; !limit.isOver();) {
     const before = changes()
     const isHeld = (await allEnded(runtimes.map((runtime) => runRound(runtime, limit)))).includes(true)
+    // Steps that wait for a limit are due work too, if their turn comes in time.
+    const turnInMs = limit.isOver() ? Infinity : Math.min(...(await allEnded(runtimes.map(({ limits }) => limits.pass()))))
     if (changes() !== before) waits = 0
+    else if (runtimes.some(({ plan }) => plan.options.clock.monotonic() + turnInMs < limit.deadline))
+      await sleep(systemClock, Math.min(turnInMs, heldWork.waitMs))
     else if (isHeld && waits++ < heldWork.maxWaits) await sleep(systemClock, heldWork.waitMs)
     else return
   }

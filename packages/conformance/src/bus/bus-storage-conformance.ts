@@ -5,9 +5,9 @@ import { busCompletionCases } from './cases/completion.ts'
 import { busExactTextCases } from './cases/exact-texts.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
+import { limitCases } from './cases/limits.ts'
 import { outputCases } from './cases/output.ts'
 import { partitionCases } from './cases/partitions.ts'
-import { rateCases } from './cases/rates.ts'
 import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { sagaCases } from './cases/sagas.ts'
 import { scheduleCases } from './cases/schedules.ts'
@@ -31,7 +31,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...busCompletionCases,
     ...jobCases,
     ...outputCases,
-    ...rateCases,
+    ...limitCases,
     ...stepCases,
     ...lifetimeCases,
     ...peekCases,

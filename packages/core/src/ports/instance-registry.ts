@@ -1,6 +1,6 @@
 import type { ContractSelector } from './lease.ts'
 import type { GroupSubscription } from './service-store.ts'
-import type { ProcessorReport } from './processor-report.ts'
+import type { ProcessorReport, StepLimitReport } from './processor-report.ts'
 import type { WorkflowTerms } from './workflow-lifetime.ts'
 
 /** A problem with an installation. */
@@ -71,6 +71,8 @@ export interface ServiceInstance {
   readonly groups?: readonly string[]
   /** Its groups with `stepsOnly`. @defaultValue none */
   readonly stepGroups?: readonly string[]
+  /** The limits of those groups. @defaultValue unknown */
+  readonly stepLimits?: readonly StepLimitReport[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
   /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. `onCancel` is its option. @defaultValue unknown */

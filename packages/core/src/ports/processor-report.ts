@@ -13,6 +13,8 @@ export interface ProcessorLimits {
   readonly rateLimit?: RateLimit | undefined
   /** The limits of each tenant in all instances. */
   readonly tenantLimits?: TenantLimits | undefined
+  /** In a report: whether `overrides` is a function, which the report leaves out. */
+  readonly hasPlans?: boolean
 }
 
 /** What a processor is doing. It has durations instead of times, since the clocks of hosts differ. */
@@ -36,7 +38,7 @@ export interface ProcessorReport {
   /** Whether a key continues after a dead letter. */
   readonly skipsDeadLetters: boolean
   /** What keeps it from leasing more. */
-  readonly waitsFor?: keyof ProcessorLimits | 'broker' | undefined
+  readonly waitsFor?: 'concurrency' | 'globalConcurrency' | 'rateLimit' | 'tenantLimits' | 'hold' | 'broker' | undefined
   /** Whether the `concurrency` that it waits for is that of suspects, which run one at a time. */
   readonly waitsForSuspects?: boolean
   /** Milliseconds since it last leased or started a message, or since it was created. */
@@ -60,3 +62,6 @@ export interface ProcessorReport {
     readonly timeoutMs?: number | undefined
   }[]
 }
+
+/** The limits of a group that has only steps. Their `concurrency` is 0, since it has no processor. */
+export type StepLimitReport = Pick<ProcessorReport, 'group' | 'limits' | 'override' | 'configuredLimits' | 'waitsFor'>

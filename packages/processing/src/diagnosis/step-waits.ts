@@ -6,6 +6,7 @@ const waits: Partial<Record<CurrentStep['activity'], string>> = {
   signal: 'waits for a signal',
   children: 'waits for child jobs',
   retry: 'waits for the next attempt',
+  limit: 'waits for a limit',
 }
 
 /** What a workflow waits for, in words, if its last run has ended to wait. An operator can end only a backoff early. */

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
 import { pollingClock } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from '../processor-options.ts'
+import { withKnownPlans } from './tenant-plans.ts'
 
 /**
  * The operator's settings are read every two ticks of this length. The ticks come from `pollingClock`, which aligns
@@ -48,11 +49,14 @@ export function createOperatorControl(
     'control' | 'readsPauses' | 'group' | 'name' | 'clock' | 'logger'
   > &
     ProcessorLimits & { readonly store: Pick<MessageStore, 'axis'> },
-  onChange: (what: 'pause' | 'limits' | 'contracts') => void,
+  onChange: (what: 'pause' | 'limits' | 'contracts' | 'plan') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
   const fields = { processor: options.name, group }
-  const configuredLimits = withOverride(options)
+  const tenantLimits = withKnownPlans(options.tenantLimits, options, () => {
+    onChange('plan')
+  })
+  const configuredLimits = { ...withOverride(options), tenantLimits }
   let override: LimitOverride | undefined
 
   const setPaused = (isPaused: boolean): void => {
@@ -88,12 +92,12 @@ export function createOperatorControl(
     pausedContracts: [] as readonly string[],
     isPaused: false,
     isKnown: control === undefined,
-    limits: configuredLimits,
+    limits: configuredLimits as ProcessorLimits,
     report: (): ReturnType<OperatorControl['report']> => ({
-      limits: operator.limits,
+      limits: reported(operator.limits),
       canPauseContracts: control?.pausedContracts !== undefined && options.readsPauses?.() !== false,
       ...(operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
-      ...(override && { override, configuredLimits }),
+      ...(override && { override, configuredLimits: reported(configuredLimits) }),
     }),
     async read() {
       const [state = 'running', desired, contracts = []] = await Promise.all([
@@ -127,4 +131,10 @@ function withOverride(configured: ProcessorLimits, override: LimitOverride = {})
     rateLimit: rateLimit === false ? undefined : rateLimit,
     tenantLimits,
   }
+}
+
+/** A report is stored as JSON, so it cannot have a function. */
+function reported(limits: ProcessorLimits): ProcessorLimits {
+  const { overrides, ...common } = limits.tenantLimits ?? {}
+  return typeof overrides === 'function' ? { ...limits, tenantLimits: common, hasPlans: true } : limits
 }

@@ -5,7 +5,7 @@ import { groupWaitingInstruments } from '@litebus/core/internal'
 /** Reports which option keeps a group from starting its due messages. */
 export interface BacklogGauge {
   /** Records the result of a lease call. */
-  leased(batch: LeaseBatch): void
+  leased(batch: Pick<LeaseBatch, 'limitedBy' | 'more' | 'hasLimitedTenants'>): void
   close(): void
 }
 
@@ -13,7 +13,7 @@ interface BacklogGaugeOptions {
   readonly axis: Axis
   readonly group: string
   readonly telemetry: Telemetry
-  readonly tenantLimits?: TenantLimits
+  readonly tenantLimits?: TenantLimits | undefined
   /**
    * Returns the state of the processor's polling loop: `polling` while it leases, `full` while it waits for local
    * capacity, and `inactive` while the processor is neither running nor draining.
@@ -21,7 +21,7 @@ interface BacklogGaugeOptions {
   readonly loop: () => 'inactive' | 'polling' | 'full'
 }
 
-const reasons = ['rateLimit', 'globalConcurrency', 'concurrency', 'tenantLimits'] as const
+const reasons = ['rateLimit', 'globalConcurrency', 'concurrency', 'tenantLimits', 'hold'] as const
 
 /** Registers the gauge, with one series for each option that can keep a group waiting. */
 export function createBacklogGauge({
@@ -32,7 +32,7 @@ export function createBacklogGauge({
   loop,
 }: BacklogGaugeOptions): BacklogGauge {
   let last: (typeof reasons)[number] | undefined
-  const possible = reasons.filter((reason) => reason !== 'tenantLimits' || tenantLimits !== undefined)
+  const possible = reasons.filter((reason) => (reason !== 'tenantLimits' || tenantLimits !== undefined) && (reason !== 'hold' || axis === 'inbox'))
   const unregister = possible.map((reason) =>
     telemetry.observe(
       groupWaitingInstruments[axis],

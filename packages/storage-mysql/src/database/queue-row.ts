@@ -34,6 +34,7 @@ interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   hasMoved?: boolean | undefined
   hasSteps?: boolean | undefined
   hasOutput?: boolean | undefined
+  hasTickets?: boolean | undefined
   /** Whether its last step was saved with a `writer`. */
   hasWriter?: boolean | undefined
   /** Its first member is `name`, by which `selection-sql.ts` finds it. */

@@ -27,7 +27,8 @@ export const inboxRules: Rules = {
     const { job } = row
     const { movedTo, isCancelled = false, isReported = false } = endingIn(row)
     if (job.parent !== undefined) unit.note(job.parent)
-    job.parent = job.progress = job.isStopping = undefined
+    if (job.hasTickets === true) unit.own.defer(deleteFrom(unit.t.ticket, 'seq', [literal(row.seq)]))
+    job.parent = job.progress = job.isStopping = job.hasTickets = undefined
     if (job.saga !== undefined && movedTo === undefined) {
       if (!isReported) await reportEnd(unit, row, job.saga)
       job.saga = undefined

@@ -19,6 +19,7 @@ import { integer, type Row, type Run } from '../sql/rows.ts'
 import { secondVersion } from './second-version.ts'
 import { examineServer, type ServerFacts } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
+import { thirdVersion } from './third-version.ts'
 
 /** Installs the schema of one service, and returns the SQL of its migrations. */
 export interface SchemaManager {
@@ -42,7 +43,7 @@ export interface SchemaManager {
 export type Migrations = readonly ((names: Names) => readonly string[])[]
 
 /** The migrations of this package. */
-export const released: Migrations = [firstVersion, secondVersion]
+export const released: Migrations = [firstVersion, secondVersion, thirdVersion]
 
 /** Dependencies of {@link createSchema}. */
 export interface SchemaParts {

@@ -22,6 +22,7 @@ const sharedTables = [
   'step',
   'signal',
   'output',
+  'ticket',
   'child',
   'saga',
   'action',

@@ -1,17 +1,16 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
-import { limitCellOf, type Buckets } from '../lease/group-limits.ts'
-import { turnsCellOf, type Turns } from '../lease/rate-store.ts'
+import { holdCellOf, type Buckets, type Holds } from '../lease/limit-usage.ts'
 import { saveCell } from '../database/cells.ts'
 import { Line, State } from '../schema/tables.ts'
-import { binary, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
-import { integer, parsed, text } from '../sql/rows.ts'
+import { jsonLiteral, literal, micros, now } from '../sql/literals.ts'
+import { integer, nameOrNull, parsed } from '../sql/rows.ts'
 import type { Timer } from './timer-document.ts'
 import { documentsOf, savingOf } from './timer-table.ts'
 
 /** For the test bus: moves the stored times of the inbox back, which has the effect of advancing the server's clock. */
 export async function advanceTime(context: Context, ms: number): Promise<void> {
-  const { t, axis } = context
+  const { t } = context
   const span = literal(micros(ms))
   const earlier = <T extends Timer>(timer: T): T => ({
     ...timer,
@@ -27,36 +26,21 @@ export async function advanceTime(context: Context, ms: number): Promise<void> {
       defer(
         `UPDATE ${t.trigger} SET due_at = due_at - ${span}, doc = ${jsonLiteral(earlier(parsed(doc) as Timer))} WHERE n = ${literal(integer(n))}`,
       )
-    const groups = new Set(
-      (await run(`SELECT DISTINCT grp FROM ${t.queue}`)).rows.map(({ grp }) => text(grp)),
-    )
     for (const { doc } of (
       await run(`SELECT doc FROM ${t.cell} WHERE LOCATE(${literal('{"turnsOf":')}, doc) = 1`)
     ).rows) {
-      const { turnsOf, nextTurnAt, heldUntil } = parsed(doc) as Turns
-      groups.add(turnsOf)
-      defer(
-        saveCell(t, turnsCellOf(turnsOf), {
-          turnsOf,
-          nextTurnAt: nextTurnAt - ms,
-          heldUntil: heldUntil - ms,
-        }),
-      )
+      const { turnsOf, heldUntil = 0, keys = [] } = parsed(doc) as Holds
+      const holds: Holds = { turnsOf, heldUntil: heldUntil - ms, keys: keys.map(([key, until]) => [key, until - ms]) }
+      defer(saveCell(t, holdCellOf(turnsOf), holds))
     }
-    for (const group of groups) {
-      const name = limitCellOf(axis, group)
-      const buckets = parsed(
-        (await run(`SELECT doc FROM ${t.cell} WHERE name = ${binary(name)} FOR UPDATE`)).rows[0]?.doc,
-      ) as Buckets | undefined
-      if (buckets !== undefined)
-        defer(
-          saveCell(
-            t,
-            name,
-            buckets.map(([tenant, tokens, at]) => [tenant, tokens, at - micros(ms)]),
-          ),
-        )
+    // Only the cells with buckets are arrays of arrays.
+    for (const { name, doc } of (
+      await run(`SELECT name, doc FROM ${t.cell} WHERE LOCATE(${literal('[[')}, doc) = 1 FOR UPDATE`)
+    ).rows) {
+      const buckets: Buckets = (parsed(doc) as Buckets).map(([owner, tokens, at]) => [owner, tokens, at - micros(ms)])
+      defer(saveCell(t, nameOrNull(name) ?? '', buckets))
     }
+    defer(`UPDATE ${t.ticket} SET reserved_until = reserved_until - ${span} WHERE reserved_until IS NOT NULL`)
     defer(`UPDATE ${t.queue} SET place = GREATEST(place - ${span}, LEAST(place, ${now})), due_at = GREATEST(due_at - ${span}, ${now})
       WHERE state = ${literal(State.waiting)} AND due_at > ${now}`)
     defer(`UPDATE ${t.saga} SET ended_at = ended_at - ${span} WHERE ended_at > 0`)

@@ -1,5 +1,5 @@
 /*
- * Applies `globalConcurrency` and `rateLimit` to the polls of a group. `globalConcurrency` gives the group a
+ * Applies holds, `globalConcurrency` and `rateLimit` to the polls of a group. `globalConcurrency` gives the group a
  * number of slots, and each leased row occupies one slot. `rateLimit` gives the group a bucket of tokens, and
  * leasing a row uses up one token.
  */
@@ -30,13 +30,13 @@ export async function leaseLimited(
   await sweepWhenDue(context, states.of(request), request)
   const [row] = await database.run(
     'read the limits of a group',
-    `select a.o_slots::text, a.o_tokens::text,
+    `select a.o_slots::text, a.o_tokens::text, a.o_held_ms::text,
       case when least(a.o_slots, a.o_tokens) < 1 then ${axis.fn('may_be_due')}($1)::text end
-    from ${axis.fn('allowance')}($1, $2, $3, $4) a`,
+    from ${axis.fn('allowance')}($1, $2, $3, $4, $5) a`,
     limitArguments(request),
   )
-  const [slots, tokens, mayBeDue] = row ?? []
-  const allowance = { slots: Number(slots ?? Infinity), tokens: Number(tokens ?? Infinity) }
+  const [slots, tokens, heldForMs, mayBeDue] = row ?? []
+  const allowance = { slots: Number(slots ?? Infinity), tokens: Number(tokens ?? Infinity), heldForMs: Number(heldForMs ?? 0) }
   const limit = allowedCount(request, allowance)
   if (limit === 0) return limitedBatch(request, allowance, mayBeDue === 'true')
   try {
@@ -53,7 +53,7 @@ export async function leaseLimited(
  */
 export class NotAdmitted extends Error {}
 
-/** The first arguments of each SQL function for group limits. */
+/** The arguments that all SQL functions for group limits have. `admit` and `charge` have one more before the last. */
 function limitArguments({ group, globalConcurrency, rateLimit }: LeaseRequest): readonly unknown[] {
   return [storedGroup(group), ...limitValues({ concurrency: globalConcurrency, rateLimit })]
 }
@@ -71,13 +71,14 @@ interface LeaseSource {
  */
 export function withinLimits(axis: AxisNames, request: LeaseRequest, source: LeaseSource): LeaseSource {
   const added = limitArguments(request)
-  const placeholders = added.map((_, index) => `$${String(source.values.length + index + 1)}`).join(', ')
+  const all = added.map((_, index) => `$${String(source.values.length + index + 1)}`)
+  const argumentsWith = (own: string): string => all.toSpliced(-1, 0, own).join(', ')
   const values = [...source.values, ...added, request.limit]
+  const leased = 'array(select r.o_seq::bigint from r where r.o_seq is not null)'
   // PostgreSQL evaluates each of these `where` subqueries once, before it produces the rows that they filter.
   // So the SQL function `admit` runs before the lease, and the SQL function `charge` runs after the lease.
   const text = `(with r as materialized (
-      select * from ${source.text} where (select ${axis.fn('admit')}(${placeholders}, $${String(values.length)})))
-    select r.* from r where (select ${axis.fn('charge')}(${placeholders},
-      array(select r.o_seq::bigint from r where r.o_seq is not null))::text) is not null)`
+      select * from ${source.text} where (select ${axis.fn('admit')}(${argumentsWith(`$${String(values.length)}`)})))
+    select r.* from r where (select ${axis.fn('charge')}(${argumentsWith(leased)})::text) is not null)`
   return { text, values }
 }

@@ -128,6 +128,7 @@ export class TenantRotation {
     { header, envelopes }: DecodedLease,
     nowMs: number,
     ahead: readonly TenantRotation[] = [],
+    longestRestMs: number = Infinity,
   ): Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'> {
     const visits = new Map(header.visits?.map((visit) => [visit[0], visit]))
     const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
@@ -145,7 +146,7 @@ export class TenantRotation {
       // locked or are suspects. The tenant is recorded as `busy` instead of `ready`, so that it does not cause
       // another poll at once, which could not lease those rows either.
       const isStuck = visit?.[2] === 'ready' && !header.more
-      const tokenAtMs = waitMs === null ? undefined : nowMs + waitMs
+      const tokenAtMs = waitMs === null ? undefined : nowMs + Math.min(waitMs, longestRestMs)
       this.#turns.set(tenant, { tenant, start: start ?? 0, state: isStuck ? 'busy' : state, tokenAtMs })
     }
     this.#isSearching = envelopes.length === 0

@@ -101,6 +101,8 @@ export interface Names {
   readonly sagaReportTrigger: string
   /** The steps and signals of workflows. */
   readonly step: string
+  /** The steps that wait for the limits of a group, or use its slots. */
+  readonly ticket: string
   /** The output of jobs. */
   readonly output: string
   /** Wake-ups: notes that a waiting workflow may be able to continue. */
@@ -255,6 +257,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     sagaReportTrigger: relocations?.get('saga_report_plain') ?? `${schema}.saga_report_plain`,
     step: qualify('inbox_step'),
     output: qualify('inbox_output'),
+    ticket: qualify('inbox_ticket'),
     wakeUp: qualify('inbox_wake_up'),
     service: qualify('service'),
     partition: qualify('partition'),

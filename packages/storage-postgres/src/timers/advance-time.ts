@@ -15,7 +15,7 @@ export async function advanceTime(database: Database, names: Names, ms: number):
     )
     await run(
       `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond',
-        next_turn_at = next_turn_at - $1::float8 * interval '1 millisecond', held_until = held_until - $1::float8 * interval '1 millisecond'`,
+        held_until = held_until - $1::float8 * interval '1 millisecond'`,
       [ms],
     )
     await run(
@@ -24,7 +24,12 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       [ms],
     )
     await run(
-      `update ${names.inbox.tenant} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
+      `update ${names.inbox.tenant} set counted_at = counted_at - $1::float8 * interval '1 millisecond',
+        held_until = held_until - $1::float8 * interval '1 millisecond'`,
+      [ms],
+    )
+    await run(
+      `update ${names.ticket} set reserved_until = reserved_until - $1::float8 * interval '1 millisecond' where reserved_until is not null`,
       [ms],
     )
     await run(

@@ -43,6 +43,23 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       value: 'Its values as a JSON array, which may be encrypted. Null for the reset of its step',
     },
   ],
+  inbox_ticket: [
+    'Steps that wait for the limits of a group, or use its slots',
+    {
+      seq: 'The job in inbox_queue',
+      generation: 'Set while the step runs: the lease of its job, without which it has no slot',
+      reserved_until: 'Set once its job has been woken. Until then, lease calls leave it a slot and its tokens',
+      cost: 'Its tokens',
+      position: 'Orders the tickets of one job',
+      priority: 'That of its job',
+      is_own: 'Whether its job is in the same group, and so needs a lease there',
+      has_group_slot: 'Whether the running step counts towards globalConcurrency',
+      has_key_slot: 'Whether it counts towards the concurrency of its key',
+      step: 'The name of the step',
+      group_name: 'The limiting group; empty for the default group',
+      limit_key: 'Its limitKey or tenant; empty without one',
+    },
+  ],
   inbox_wake_up: [
     'Jobs that got a signal, or whose child has ended. The next lease of their group checks if they can continue',
     {

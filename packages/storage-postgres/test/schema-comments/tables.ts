@@ -77,6 +77,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       progress: 'The progress of a job',
       was_released: 'Tells a postponed row from a delayed one',
       parent_id: 'The job that its end wakes',
+      has_tickets: 'Whether it may have rows in inbox_ticket',
       lifetime:
         'For a workflow: its revision, onCancel, onChange and onWait, cancelledAt in microseconds, and isKeyReleased, isRepaired and hasAborts',
       is_awaited: 'A saga waits for the report of this job',
@@ -145,15 +146,16 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
   ],
   inbox_tenant: [
     'Counters for tenantLimits. A tenant without a row has all its slots and tokens',
-    { ...bucket, tenant: 'Tenant id', refill_seconds: 'Time in which an empty bucket fills' },
+    { ...bucket, tenant: 'Tenant id', refill_seconds: 'Time in which an empty bucket fills', held_until: 'When the last hold of the tenant ends' },
   ],
   group_limit: [
     'Counters for globalConcurrency and rateLimit',
     {
       axis,
       ...bucket,
-      next_turn_at: 'The earliest time that the next waiting step can be given',
+      next_turn_at: 'Used only by packages of version 9',
       held_until: 'When the last hold ends',
+      calls: 'Counts the calls of tickets, so that two processes do not call for the same slots and tokens',
     },
   ],
   owner: [

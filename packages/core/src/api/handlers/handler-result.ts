@@ -16,8 +16,12 @@ export interface RetryResult {
   readonly afterMs?: number
   /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
-  /** Set by `postpone`: nothing that uses the same rate limit starts before `afterMs` has passed. */
+  /** Set by `postpone`: nothing that uses the same limits starts before `afterMs` has passed. */
   readonly holdGroup?: boolean
+  /** Set by `postpone`: the same, but only for its `limitKey` or tenant. */
+  readonly holdKey?: boolean
+  /** Set by a workflow that postpones the message: it is due at once, and keeps its place in the queue. */
+  readonly keepsTurn?: boolean
   /** Set by a saga or workflow that postpones the message. */
   readonly hold?: Hold
 }
@@ -70,15 +74,17 @@ export function retry({ code = '', afterMs }: Partial<RetryResult> = {}): RetryR
  * Runs the message again after `afterMs` without counting an attempt, for example after HTTP 429. A handler's transaction
  * is rolled back, and later messages of the ordering key wait. If `afterMs` is `NaN`, the backoff decides.
  *
- * In a bus, `holdGroup` also keeps all handlers and steps that use the same `rateLimit` from starting for that time, up to an
- * hour.
+ * In a bus, `holdGroup` also keeps all handlers and steps that use the limits of the same group from starting for that time,
+ * up to an hour. `holdKey` holds only those with the same `limitKey` or tenant, and needs `tenantLimits`.
  */
 export function postpone({
   afterMs,
   holdGroup,
+  holdKey,
 }: {
   readonly afterMs: number
   readonly holdGroup?: boolean
+  readonly holdKey?: boolean
 }): RetryResult {
   return {
     kind: 'retry',
@@ -86,6 +92,7 @@ export function postpone({
     afterMs,
     isPostponed: true,
     ...(holdGroup === true && { holdGroup }),
+    ...(holdKey === true && { holdKey }),
   }
 }
 

@@ -6,6 +6,8 @@ import type { NewMessage, StoredMessage } from './new-message.ts'
 export const storeLimits: {
   /** Characters of a tenant id. */
   readonly tenantLength: number
+  /** Characters of a `limitKey`. */
+  readonly limitKeyLength: number
   /** Characters of a contract name. */
   readonly contractNameLength: number
   /** Characters of an idempotency key or an ordering key. */
@@ -16,6 +18,7 @@ export const storeLimits: {
   readonly delayMs: number
 } = Object.freeze({
   tenantLength: 128,
+  limitKeyLength: 256,
   contractNameLength: 256,
   keyLength: 512,
   bodyBytes: 256 * 1024 * 1024,

@@ -77,9 +77,32 @@ const limitShape: OptionShape<TenantLimit> = {
  */
 const maxOverrides = 100
 
+function tenantLimitFaults(name: string, limit: unknown): readonly string[] {
+  return typeof limit === 'object' && limit !== null
+    ? resolveGroup(`${name}.`, limit, limitShape).faults
+    : [`expected ${name} to be { concurrency, rateLimit }, found ${String(limit)}`]
+}
+
+/**
+ * Checks an answer of the function in `overrides`.
+ *
+ * @throws ArgumentError that names every fault.
+ */
+export function readTenantLimit(answer: unknown): TenantLimit | undefined {
+  if (answer === undefined || answer === null) return undefined
+  const faults = tenantLimitFaults('overrides()', answer)
+  if (faults.length > 0) throw new ArgumentError(faults.join('; '))
+  return answer
+}
+
 const tenantLimitsShape: OptionShape<TenantLimits> = {
   ...limitShape,
-  overrides: optional.checked(optional.kind('object?', undefined), (checks, name, given: object) => {
+  overrides: optional.checked(optional.any(undefined), (checks, name, given: unknown) => {
+    if (typeof given === 'function') return
+    if (typeof given !== 'object' || given === null) {
+      checks.faults.push(`expected ${name} to be an object or a function, found ${given === null ? 'null' : typeof given}`)
+      return
+    }
     const entries: [string, unknown][] = Object.entries(given)
     checks.that(
       !(Symbol.iterator in given),
@@ -87,19 +110,14 @@ const tenantLimitsShape: OptionShape<TenantLimits> = {
     )
     checks.that(
       entries.length <= maxOverrides,
-      `expected at most ${String(maxOverrides)} tenants in ${name}, found ${String(entries.length)}: give each class of tenants a group`,
+      `expected at most ${String(maxOverrides)} tenants in ${name}, found ${String(entries.length)}: make it a function that looks them up`,
     )
     for (const [tenant, limit] of entries) {
       checks.that(
         tenant !== '' && isStorableText(tenant),
         `expected tenant ids as the keys of ${name}, found ${JSON.stringify(tenant)}`,
       )
-      if (typeof limit === 'object' && limit !== null)
-        checks.faults.push(...resolveGroup(`${name}.${tenant}.`, limit, limitShape).faults)
-      else
-        checks.faults.push(
-          `expected ${name}.${tenant} to be { concurrency, rateLimit }, found ${String(limit)}`,
-        )
+      checks.faults.push(...tenantLimitFaults(`${name}.${tenant}`, limit))
     }
   }),
 }
@@ -196,6 +214,8 @@ export interface Allowance {
   readonly slots: number
   /** The tokens left in the token bucket of `rateLimit`. Each message takes one token. May be a fraction. */
   readonly tokens: number
+  /** The rest of the group's hold, or 0. */
+  readonly heldForMs: number
 }
 
 /**
@@ -210,14 +230,19 @@ export function hasGroupLimit(options: Pick<ProcessorLimits, 'globalConcurrency'
   return options.globalConcurrency !== undefined || options.rateLimit !== undefined
 }
 
+/** Whether it has such a limit, or `tenantLimits`. Only then do holds and the slots of steps apply to it. */
+export function hasAnyLimit(options: Omit<ProcessorLimits, 'concurrency'>): boolean {
+  return hasGroupLimit(options) || options.tenantLimits !== undefined
+}
+
 /** How many messages a rate limit allows at once, which is the capacity of its token bucket. */
 export function burstOf({ max, perMs, burst }: RateLimit): number {
   return burst ?? Math.min(max, Math.ceil((max * defaultBurstMs) / perMs))
 }
 
 /** The number of messages that a request may lease. */
-export function allowedCount({ limit }: LeaseRequest, { slots, tokens }: Allowance): number {
-  return Math.max(0, Math.min(limit, slots, Math.floor(tokens)))
+export function allowedCount({ limit }: LeaseRequest, { slots, tokens, heldForMs }: Allowance): number {
+  return heldForMs > 0 ? 0 : Math.max(0, Math.min(limit, slots, Math.floor(tokens)))
 }
 
 /** The time until a rate limit allows the next message, given the fraction of a token that it has now. */
@@ -225,12 +250,14 @@ export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number
   return Math.ceil(((1 - tokens) * perMs) / max)
 }
 
-/** Builds the empty batch that a store returns when the group's concurrency or rate limit is used up. */
+/** Builds the empty batch that a store returns when the group is held, or its concurrency or rate limit is used up. */
 export function limitedBatch(
   { rateLimit }: LeaseRequest,
-  { tokens }: Allowance,
+  { tokens, heldForMs }: Allowance,
   mayBeDue: boolean,
 ): LeaseBatch {
+  if (heldForMs > 0)
+    return { envelopes: [], parked: 0, more: false, ...(mayBeDue && { limitedBy: 'hold' }), nextDueInMs: Math.ceil(heldForMs) }
   const lacksToken = rateLimit !== undefined && tokens < 1
   return {
     envelopes: [],
@@ -245,13 +272,17 @@ export function limitedBatch(
 export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): TenantLimit | undefined {
   if (limits === undefined || tenantId === '') return undefined
   const { overrides = {} } = limits
-  const own = Object.hasOwn(overrides, tenantId) ? overrides[tenantId] : undefined
+  const own =
+    typeof overrides === 'function'
+      ? (overrides(tenantId) as TenantLimit | undefined)
+      : Object.hasOwn(overrides, tenantId) ? overrides[tenantId] : undefined
   const { concurrency = limits.concurrency, rateLimit = limits.rateLimit } = own ?? {}
   return (concurrency ?? rateLimit) === undefined ? undefined : { concurrency, rateLimit }
 }
 
-/** Whether any tenant has a rate limit. */
+/** Whether any tenant may have a rate limit. */
 export function hasTenantRate(limits: TenantLimits = {}): boolean {
+  if (typeof limits.overrides === 'function') return true
   return [limits, ...Object.values(limits.overrides ?? {})].some(({ rateLimit }) => rateLimit !== undefined)
 }
 

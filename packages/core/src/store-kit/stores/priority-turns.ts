@@ -8,16 +8,21 @@ const goldenRatio = (Math.sqrt(5) - 1) / 2
 /** Limit on tracked processors, since one that stops during a backlog is not removed. */
 const maxClaimants = 1000
 
-/** Orders the priorities for each lease. In a backlog, `normal` goes first in a fifth of the batches, and `low` in a tenth. */
+/** The order of the priorities after so many batches of a backlog. `normal` goes first in a fifth of them, and `low` in a tenth. */
+export function priorityOrder(batches: number): readonly Priority[] {
+  const point = (batches * goldenRatio) % 1
+  if (point < 0.7) return priorities
+  return point < 0.9 ? ['normal', 'high', 'low'] : ['low', 'high', 'normal']
+}
+
+/** Orders the priorities for each lease. */
 export class PriorityTurns {
   /** The batches of each processor since it last caught up. */
   readonly #batches = new Map<string, number>()
 
   /** The order in which the priorities fill the next batch. */
   order(request: LeaseRequest): readonly Priority[] {
-    const point = ((this.#batches.get(claimantOf('', request)) ?? 0) * goldenRatio) % 1
-    if (point < 0.7) return priorities
-    return point < 0.9 ? ['normal', 'high', 'low'] : ['low', 'high', 'normal']
+    return priorityOrder(this.#batches.get(claimantOf('', request)) ?? 0)
   }
 
   /** Records the result of a lease. */

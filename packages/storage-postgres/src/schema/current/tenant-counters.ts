@@ -1,26 +1,31 @@
-import { literal, type AxisNames } from '../../sql/names.ts'
+import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { laneMutexCount } from './examine-key.ts'
-import { tokens } from './group-limits.ts'
-import { isOver } from './line.ts'
+import { heldForMs, leasedMessages, tokens } from './group-limits.ts'
+import { shareOfSteps } from './ticket-rows.ts'
 
-/** Takes the mutex of a tenant `u.tenant` without waiting. Its counter must be read by a later statement. */
-export function tenantMutex({ lockSeed }: AxisNames): string {
-  return `pg_try_advisory_xact_lock(
-      hashtextextended('tenants ' || p_group, ${literal(lockSeed)}::bigint) # (hashtext(u.tenant) & ${String(laneMutexCount - 1)}))`
+/** The key of the advisory lock that is the mutex of a tenant. Its counter must be read by a statement after the lock. */
+export function tenantLock({ lockSeed }: AxisNames, tenant: string): string {
+  return `hashtextextended('tenants ' || p_group, ${literal(lockSeed)}::bigint) # (hashtext(${tenant}) & ${String(laneMutexCount - 1)})`
 }
 
-/** Joins the limits of `u.tenant`, named as for groups, and its counter `t`. */
+/** The members of a JSON array from `limitValues` as columns, named like the parameters for groups. */
+export function limitColumns(array: string): string {
+  return `(${array} ->> 0)::integer as p_concurrency, (${array} ->> 1)::double precision as p_rate,
+        (${array} ->> 2)::integer as p_burst, (${array} ->> 3)::integer as p_max`
+}
+
+/** Joins the limits of `u.tenant`, and its counter `t`. */
 export function withCounter({ tenant }: AxisNames): string {
   return `left join lateral (
-        select (l.own ->> 0)::integer as p_concurrency, (l.own ->> 1)::double precision as p_rate, (l.own ->> 2)::integer as p_burst
+        select ${limitColumns('l.own')}
         from (select coalesce(p_limits -> u.tenant, p_limits -> '') as own offset 0) l where u.tenant <> '' offset 0) l on true
       left join lateral (select t.* from ${tenant} t where t.group_name = p_group and t.tenant = u.tenant offset 0) t on true`
 }
 
 /** The rows that a tenant of {@link withCounter} may lease, up to `p_limit`. */
-export function tenantAllowance({ queue }: AxisNames): string {
-  return `greatest(0, least(p_limit, floor(${tokens}),
-        p_concurrency - (select count(*) from ${queue} q where q.seq = any (t.leased) and not ${isOver()})))::integer`
+export function tenantAllowance(shared: Names, names: AxisNames): string {
+  return `(select greatest(0, least(p_limit, case when ${heldForMs} > 0 then 0 end, floor(${tokens} - s.tokens),
+        p_concurrency - ${leasedMessages(names)} - s.slots))::integer from (${shareOfSteps(shared, names.axis, 'u.tenant')}) s)`
 }
 
 /** Block that charges the leased rows `v_seqs` to their tenants. It reads the time anew, under their mutexes. */
@@ -45,7 +50,8 @@ export function chargeTenants(names: AxisNames): string {
 export function deleteIdleCounters(names: AxisNames): string {
   return `delete from ${names.tenant} t where t.ctid = any (array(
     select t.ctid from ${names.tenant} t
-    where date_part('epoch', v_now - t.counted_at) > t.refill_seconds + 60 and not exists (${ownedRows(names)} offset 0)
+    where date_part('epoch', v_now - t.counted_at) > t.refill_seconds + 60 and (t.held_until > v_now) is not true
+      and not exists (${ownedRows(names)} offset 0)
     limit 20000 for update skip locked));`
 }
 

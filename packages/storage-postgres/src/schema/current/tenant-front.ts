@@ -1,7 +1,7 @@
-import type { AxisNames } from '../../sql/names.ts'
+import type { AxisNames, Names } from '../../sql/names.ts'
 import { isSuspect } from './examine-key.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
-import { tokens } from './group-limits.ts'
+import { heldForMs, tokens } from './group-limits.ts'
 import {
   filterParameters,
   isCandidate,
@@ -14,7 +14,7 @@ import {
   tenantLineFrom,
   tenantOfRow,
 } from './line.ts'
-import { tenantAllowance, tenantMutex, withCounter } from './tenant-counters.ts'
+import { tenantAllowance, tenantLock, withCounter } from './tenant-counters.ts'
 
 /** Selects the place of the first wanted row of `u.tenant` from a place on, leased or not. */
 function firstPlace(names: AxisNames, start: string): string {
@@ -50,7 +50,7 @@ end $litebus$`
  * `o_visits` has a `TenantVisit` for each tenant whose mutex was free. With `p_suspects`, it lists those that the limits admit.
  * A waiting suspect keeps its part of the allowance, unless the caller cannot run it and sets `p_passes_suspects`.
  */
-export function tenantFrontFunction(names: AxisNames): string {
+export function tenantFrontFunction(shared: Names, names: AxisNames): string {
   const { queue, message } = names
   // A retry by version 3 can leave a row at its old place.
   const isReady = `${isCandidate(names)} and (q.due_at > v_now) is not true
@@ -84,16 +84,16 @@ begin
         and ${tenantOf('q.seq')} <> '';
     end if;
   end if;
-  v_locks := array(select case when u.tenant = '' then v_lacks_tenants is not true else ${tenantMutex(names)} end
+  v_locks := array(select case when u.tenant = '' then v_lacks_tenants is not true else pg_try_advisory_xact_lock(${tenantLock(names, 'u.tenant')}) end
     from unnest(p_turns) u(tenant));
   -- A counter may have been charged since the call began. Against an earlier time, that would refill its bucket.
   v_now := clock_timestamp();
   if p_suspects is not null then
-    o_seqs := array(select p_suspects[u.n] from ${turns} where u.is_locked and ${tenantAllowance(names)} > 0);
+    o_seqs := array(select p_suspects[u.n] from ${turns} where u.is_locked and ${tenantAllowance(shared, names)} > 0);
     return;
   end if;
   with a as materialized (
-    select u.tenant, u.n, ${tenantAllowance(names)} as allowed, ceil(1000 * (1 - ${tokens}) / p_rate) as wait_ms,
+    select u.tenant, u.n, ${tenantAllowance(shared, names)} as allowed, ceil(greatest(${heldForMs}, 1000 * (1 - ${tokens}) / p_rate)) as wait_ms,
       case when u.tenant = '' then p_front else (${firstPlace(names, fromMicros('u.start'))}) end as place
     from ${turns} where u.is_locked
   ), s as materialized (

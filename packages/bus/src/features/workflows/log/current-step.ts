@@ -1,5 +1,5 @@
 /* Records for operators at which step a workflow is running, waiting or has failed. */
-import { errorFields, type CurrentStep, type StepRecord, type Timer } from '@litebus/core/adapter'
+import { errorFields, type CurrentStep, type Timer } from '@litebus/core/adapter'
 import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
 import type { RunParts, StepRules } from '../run/run-parts.ts'
 
@@ -15,7 +15,7 @@ const maxNameLength = 1000
  * `outcome` unchanged.
  */
 export async function recordingCurrentStep<TTransaction>(
-  { run, log, clock, warn, setCurrent }: RunParts<TTransaction>,
+  { run, log, limits, clock, warn, setCurrent }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
   outcome: Promise<unknown>,
 ): Promise<unknown> {
@@ -41,7 +41,7 @@ export async function recordingCurrentStep<TTransaction>(
   timer.cancel()
   if (end === 'failed' && !run.isInterrupted) await write(failureAt(run.failedStep, rules))
   else if (end === 'postponed')
-    await write(lastWait(run.waitingSteps.flatMap((name) => log.latest(name) ?? [])))
+    await write(lastWait(run.waitingSteps, { log, limits }))
   return outcome
 }
 
@@ -59,8 +59,16 @@ function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>
  * Describes the wait that began last. The earlier waits are less informative: a wait that has lost a
  * `Promise.race` stays open, although the function no longer needs it.
  */
-function lastWait(waits: readonly StepRecord[]): CurrentStep | undefined {
-  const [step] = waits.toSorted((a, b) => b.startedAt - a.startedAt || b.position - a.position)
+function lastWait<TTransaction>(
+  names: readonly string[],
+  { log, limits }: Pick<RunParts<TTransaction>, 'log' | 'limits'>,
+): CurrentStep | undefined {
+  const limited = names.find((name) => limits.waitingSince(name) !== undefined)
+  const [step] = names
+    .flatMap((name) => (limits.waitingSince(name) === undefined ? (log.latest(name) ?? []) : []))
+    .sort((a, b) => b.startedAt - a.startedAt || b.position - a.position)
+  if (limited !== undefined && (limits.waitingSince(limited) ?? 0) >= (step?.startedAt ?? 0))
+    return { name: limited, activity: 'limit' }
   if (step === undefined) return undefined
   const { name, kind, signals, dueAt } = step
   const activity = kind === 'step' ? 'retry' : kind === 'children' ? kind : signals ? 'signal' : 'sleep'

@@ -18,6 +18,11 @@ export class RunEnd extends Error {
     return new RunEnd(() => postpone({ afterMs }))
   }
 
+  /** Returns the message to the front of its line, where it runs again as soon as the limits of its group allow. */
+  static keepingTurn(): RunEnd {
+    return new RunEnd(() => ({ ...postpone({ afterMs: 0 }), keepsTurn: true }))
+  }
+
   /**
    * Makes the message a dead letter at once. This is for faults that a retry cannot fix: the retry would repeat side
    * effects, and then fail in the same way.

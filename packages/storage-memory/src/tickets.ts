@@ -1,0 +1,94 @@
+import type { Priority } from '@litebus/core'
+import type { TicketTerms } from '@litebus/core/adapter'
+import type { StepShare } from './group-limits.ts'
+import { isHeld, priorityOf, type Row } from './row.ts'
+
+/** A step that waits for the limits of a group, or uses its slots. */
+export interface StoredTicket extends TicketTerms {
+  readonly job: Row
+  readonly isOwn: boolean
+  /** Set once it has been called. */
+  reservedUntil?: number
+  /** Set if its step has started, under the lease with this generation. */
+  readonly run?: { readonly generation: string; readonly hasGroupSlot: boolean; readonly hasKeySlot: boolean }
+}
+
+/** The tickets of one group. */
+export class Tickets {
+  /** The uncalled tickets of each key, in their order. */
+  readonly lines: Readonly<Record<Priority, Map<string, StoredTicket[]>>> = {
+    high: new Map(),
+    normal: new Map(),
+    low: new Map(),
+  }
+  /** In the order of their calls. */
+  readonly called: Set<StoredTicket> = new Set()
+  readonly #running = new Set<StoredTicket>()
+  readonly #bySequence = new Map<number, Map<string, StoredTicket>>()
+
+  /** The tickets of a job, by their steps. */
+  of(sequence: number): ReadonlyMap<string, StoredTicket> {
+    return this.#bySequence.get(sequence) ?? new Map()
+  }
+
+  add(ticket: StoredTicket): void {
+    const { job, step, key, position } = ticket
+    const own = this.#bySequence.get(job.sequence) ?? new Map<string, StoredTicket>()
+    this.#bySequence.set(job.sequence, own.set(step, ticket))
+    if (ticket.run !== undefined) {
+      this.#running.add(ticket)
+      return
+    }
+    const line = this.lines[priorityOf(job)].get(key) ?? []
+    const before = line.findLastIndex((one) => (one.job.sequence - job.sequence || one.position - position) <= 0)
+    line.splice(before + 1, 0, ticket)
+    this.lines[priorityOf(job)].set(key, line)
+  }
+
+  call(ticket: StoredTicket, reservedUntil: number): void {
+    this.#leaveLine(ticket)
+    ticket.reservedUntil = reservedUntil
+    this.called.add(ticket)
+  }
+
+  /** Deletes the ticket of one step of a job, or all its tickets. */
+  drop({ sequence }: Row, step?: string): void {
+    const own = this.#bySequence.get(sequence)
+    if (own === undefined) return
+    for (const name of step === undefined ? own.keys() : [step]) {
+      const ticket = own.get(name)
+      if (ticket === undefined) continue
+      own.delete(name)
+      if (!this.#running.delete(ticket) && !this.called.delete(ticket)) this.#leaveLine(ticket)
+    }
+    if (own.size === 0) this.#bySequence.delete(sequence)
+  }
+
+  /** The number of running steps that have a slot of the group, or of a key. */
+  usedSlots(now: number, ofKey?: string): number {
+    return [...this.#running].filter(
+      ({ job, key, run }) =>
+        isHeld(job, now) &&
+        job.lease?.generation === run?.generation &&
+        (ofKey === undefined ? run?.hasGroupSlot : key === ofKey && run?.hasKeySlot) === true,
+    ).length
+  }
+
+  /** What lease calls leave to the running and the called steps of the group, or of a key. */
+  share(now: number, ofKey?: string): StepShare {
+    const reserved = [...this.called].filter(
+      ({ key, isOwn, reservedUntil = 0 }) => !isOwn && reservedUntil > now && key === (ofKey ?? key),
+    )
+    return {
+      slots: this.usedSlots(now, ofKey) + reserved.length,
+      tokens: reserved.reduce((sum, { cost }) => sum + cost, 0),
+    }
+  }
+
+  #leaveLine(ticket: StoredTicket): void {
+    const lines = this.lines[priorityOf(ticket.job)]
+    const line = lines.get(ticket.key) ?? []
+    line.splice(line.indexOf(ticket), 1)
+    if (line.length === 0) lines.delete(ticket.key)
+  }
+}

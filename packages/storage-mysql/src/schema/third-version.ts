@@ -1,0 +1,16 @@
+import type { Names } from '../sql/names.ts'
+import { createTable } from './tables.ts'
+
+/** The column `state` of a ticket. An uncalled ticket has the line of its priority there. */
+export const TicketState = { called: 3, running: 4 } as const
+
+/** The statements of schema version 3. Each can be repeated, and packages that expect version 2 keep working after it. */
+export function thirdVersion({ inbox }: Names): readonly string[] {
+  return [
+    // The steps that wait for the limits of a group, or use its slots. `seq` is the queue row of the job, `name` the name of
+    // the step, and `generation` the lease under which it runs. `doc` has what no index needs.
+    createTable(`${inbox.ticket} (seq BIGINT, name BINARY(16), grp VARBINARY(64) NOT NULL, state TINYINT NOT NULL,
+  limit_key VARBINARY(1024) NOT NULL, position INT NOT NULL, reserved_until BIGINT, generation BIGINT, doc BLOB NOT NULL,
+  PRIMARY KEY (seq, name), KEY line (grp, state, limit_key, seq, position), KEY called (grp, reserved_until))`),
+  ]
+}
