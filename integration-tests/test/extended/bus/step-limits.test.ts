@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, type BusOptions, type StepOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, postpone, silentLogger } from '@litebus/core'
-import { createServiceOperations } from '@litebus/operations'
+import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -398,7 +398,7 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
     await bus.start()
     await bus.sendBatch(summarize, entries(3, 2))
     await bus.drain()
-    const operations = createServiceOperations({ storage: bus.storage })
+    const operations = createOperations({ storage: bus.storage })
     const change = { group: 'ai', actor: 'ann', reason: 'a new plan' }
     await operations.pause(change)
     await operations.setLimits({ ...change, rateLimit: { max: 1000, perMs: 1000 } })
