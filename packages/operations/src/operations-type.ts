@@ -45,7 +45,7 @@ import type {
   Workers,
 } from './types.ts'
 import type { StepQueries } from './workflows/step-queries.ts'
-import { type DeadLetters } from './redrives/dead-letters.ts'
+import { type Redrive, type RedrivePlan, type RedriveRequest } from '@litebus/redrive'
 
 /** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
 export interface Operations
@@ -110,8 +110,8 @@ export interface Operations
   stepCounts(): Promise<readonly StepLoad[]>
   /** Lists the ordering keys in which messages wait for another, whatever its state. The criteria apply to that message. */
   heldKeys(page?: PageRequest & KeyCriteria & Pick<Criteria, 'why'>): Promise<Page<HeldKey>>
-  /** Lists the groups of a store, by default the inbox. */
-  groups(axis?: Axis): Promise<readonly GroupOverview[]>
+  /** Lists the groups of a store, by default the inbox. `withDeadLetters` also counts those exactly, which reads all of them. */
+  groups(axis?: Axis, options?: { readonly withDeadLetters?: boolean }): Promise<readonly GroupOverview[]>
   /** Lists the encryption keys that stored content needs. It reads all rows, and needs no key itself. */
   encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */
@@ -122,4 +122,20 @@ export interface Operations
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
   /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */
   pastFailures(axis: Axis, page?: PageRequest & FailureCriteria): Promise<Page<PastFailure>>
+}
+
+/** Narrows the dead letters of inbox and outbox further than their filter can. */
+export interface Narrowing {
+  /** The fields that they have to match. Its `axis` is ignored, since `places` names the stores. @defaultValue none */
+  readonly selection?: MessageSelection
+}
+
+/** The dead letters of stores and broker queues in one tool. */
+export interface DeadLetters extends Redrive {
+  /** As in `Redrive`. */
+  groups(filter?: Parameters<Redrive['groups']>[0] & Narrowing): ReturnType<Redrive['groups']>
+  /** As in `Redrive`. */
+  list(filter?: Parameters<Redrive['list']>[0] & Narrowing): ReturnType<Redrive['list']>
+  /** As in `Redrive`. */
+  plan(request?: RedriveRequest & Narrowing): Promise<RedrivePlan>
 }

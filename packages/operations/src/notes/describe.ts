@@ -40,9 +40,14 @@ function wordingOf({ code }: Note): Wording {
 
 /** A note in parts, as for the row of a table. */
 export interface NoteParts {
+  /** What it counts or lists. */
   readonly subject: string | undefined
+  /** The rest of its text. */
   readonly details: string
+  /** Whether it names a danger. */
   readonly isWarning: boolean
+  /** Set if the details begin in lower case, as the rest of a sentence. */
+  readonly continuesSubject?: true
   /** Set if the subject ends with a count, and so is a sentence of its own. */
   readonly isCounted?: true
 }
@@ -63,6 +68,7 @@ export function partsOfNote(note: Note, words: Words): NoteParts {
       subject: count === undefined ? undefined : `${String(count)} left out`,
       details: fill(omits) + idsOf(note),
       isWarning,
+      continuesSubject: true,
     }
   if (subject === undefined || (isWarning && count === undefined))
     return { subject: undefined, details: fill(subject ?? text), isWarning }
