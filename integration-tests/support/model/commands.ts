@@ -15,6 +15,7 @@ import { useSaga } from './sagas.ts'
 import type { Service, System } from './system.ts'
 import { daysLater } from './workers/days-later.ts'
 import { useTrip } from './trips/handlers.ts'
+import { useSurvey } from './trips/surveys.ts'
 import { sendErrands } from './workers/errands.ts'
 import { invoke, whileShortLived } from './workers/invocations.ts'
 
@@ -218,6 +219,7 @@ export function createCommands(history: History, system: System) {
     else if ('keyOutageMs' in command) await loseKey(service.name, command.keyOutageMs, label, system)
     else if ('incident' in command) await runIncident(command.incident, label, system)
     else if ('trip' in command) await request(useTrip(instance, command.trip, label, journal))
+    else if ('survey' in command) await request(useSurvey(instance, command.survey, label, environment))
     else if ('errand' in command) await request(sendErrands(instance, command.errand))
     else if ('shortLived' in command)
       await whileShortLived(service, system, () => executeAll(command.shortLived, label))

@@ -256,7 +256,10 @@ function finish(raw: History): History {
 
 const keys = fc.constantFrom(undefined, 0, 1)
 
-const trip = record({ on: index, trip: fc.constantFrom('smooth', 'bumpy', 'stranded', 'cancel') })
+const trip = fc.oneof(
+  record({ on: index, trip: fc.constantFrom('smooth', 'bumpy', 'stranded', 'cancel') }),
+  record({ on: index, survey: fc.constantFrom('plain', 'holdGroup', 'holdKey', 'lower', 'reset') }),
+)
 
 /** Inserts each trip at its position. */
 function withTrips(history: History, trips: readonly (readonly [number, Command])[]): History {
@@ -277,7 +280,7 @@ export const historiesOf = (maxCommands: number): fc.Arbitrary<History> =>
         broker: fc.constantFrom('none', 'queues', 'log'),
         keys,
       }),
-      list(fc.tuple(fc.nat(maxCommands), trip), 3),
+      list(fc.tuple(fc.nat(maxCommands), trip), 5),
     )
     .map((parts) => finish(withTrips(...parts)))
 

@@ -174,6 +174,7 @@ export type Command = { readonly on: number } & (
   | { readonly keyOutageMs: number }
   | { readonly errand: Errand }
   | { readonly trip: TripAction }
+  | { readonly survey: SurveyAction }
   /** Something goes wrong in two services with `visits`, and an operator follows the runbook. It must precede other work. */
   | { readonly incident: Incident }
   /** Stops all instances. During these commands, the service is a serverless function. */
@@ -239,6 +240,9 @@ export type Errand = (typeof errands)[number]
  */
 export type TripAction = 'smooth' | 'bumpy' | 'stranded' | 'abroad' | 'cancel'
 
+/** Sends a workflow with limited steps, one of which may ask for a hold, or changes their limits as an operator. */
+export type SurveyAction = 'plain' | 'holdGroup' | 'holdKey' | 'lower' | 'reset'
+
 export type Incident = 'replay' | 'erasure' | 'lostKey' | 'restore' | 'rerun' | 'flood'
 
 export interface ServiceSpec {
@@ -289,7 +293,7 @@ export function canRun(
     ].some((name) => name in command)
   )
     return loans === 'restart' || loans === 'once'
-  if ('trip' in command) return trips === true
+  if ('trip' in command || 'survey' in command) return trips === true
   if ('errand' in command) return errands === true
   return 'saga' in command ? saga === true : !('job' in command) || jobs === true
 }

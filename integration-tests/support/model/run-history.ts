@@ -4,6 +4,7 @@ import { createCommands } from './commands.ts'
 import type { History } from './history.ts'
 import { readFinalStates } from './jobs.ts'
 import { readFinalOutput } from './trips/handlers.ts'
+import { countTickets } from './trips/surveys.ts'
 import { readLoans } from './loans/commands.ts'
 import { judge, type Verdict } from './model.ts'
 import { readSagaStates } from './sagas.ts'
@@ -27,6 +28,7 @@ export async function runHistory(history: History, world: World): Promise<Verdic
       if (await storage.hasTimer('tick')) journal.remainingSeries.add(name)
     await readFinalStates([...instances], journal)
     await system.complete('a watch', readFinalOutput([...instances], journal))
+    await system.complete('a count', countTickets([...instances], journal))
     await readSagaStates(instances, journal)
     await system.complete('a query', readLoans(system))
   } catch (error) {

@@ -1,5 +1,5 @@
 /* Reads of what only the messages of an inbox have. */
-import type { Axis, JobRecord, StepRecord } from '@litebus/core/adapter'
+import type { Axis, JobRecord, OutputEntry, StepRecord } from '@litebus/core/adapter'
 import type { Context } from './options.ts'
 import type { MessagePayload } from './types.ts'
 
@@ -21,26 +21,39 @@ export async function readJobRecord(
   return axis === 'inbox' ? (await storage.inbox.jobs.read([id]))[0] : undefined
 }
 
-/** Reads and decrypts the start of a job's output. */
+const shownBytes = 256 * 1024
+
+/** Reads and decrypts the newest part of a job's output. */
 export async function readOutput(
   { storage, cipher }: Context,
   id: string,
 ): Promise<Pick<MessagePayload, 'output' | 'decryptionError'>> {
-  const [page] = await storage.inbox.output.read([{ id, after: 0 }], {
-    maxEntries: 5000,
-    maxBytes: 256 * 1024,
-  })
+  let newest: readonly OutputEntry[] = []
+  let isCut = false
+  for (let after = 0, hasMore = true; hasMore;) {
+    const [page] = await storage.inbox.output.read([{ id, after }], { maxEntries: 5000, maxBytes: 2 ** 20 })
+    const entries = [...newest, ...(page?.entries ?? [])]
+    let bytes = 0
+    // The entry that passes the limit is kept whole.
+    const first = entries.findLastIndex(({ size }) => (bytes += size) >= shownBytes)
+    newest = entries.slice(Math.max(0, first))
+    isCut ||= first > 0
+    after = entries.at(-1)?.position ?? after
+    hasMore = page?.hasMore === true
+  }
   const batches = new Map<string, string[]>()
   try {
-    for (const { step, value } of page?.entries ?? []) {
-      if (value === undefined) continue
-      const ofStep = batches.get(step) ?? []
-      ofStep.push((await cipher.decryptText('output', value)).slice(1, -1))
-      batches.set(step, ofStep)
-    }
+    for (const { step, value } of newest)
+      if (value !== undefined)
+        batches.getOrInsert(step, []).push((await cipher.decryptText('output', value)).slice(1, -1))
   } catch (error) {
     return { decryptionError: (error as Error).message }
   }
-  const steps = [...batches].map(([step, values]) => ({ step, values: `[${values.join()}]` }))
-  return { output: { steps, hasMore: page?.hasMore === true } }
+  // An entry without values stands for a gap.
+  const steps = [...batches].map(([step, values]) => ({
+    step,
+    values: `[${values.filter(Boolean).join()}]`,
+    ...(values.includes('') && { hasGap: true as const }),
+  }))
+  return { output: { steps, hasMore: isCut } }
 }

@@ -10,7 +10,7 @@ import {
   type ProcessorLimits,
 } from '@litebus/core/adapter'
 import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
-import { isServedBy, processorsOf } from '@litebus/processing/internal'
+import { limitReportsOf } from '@litebus/processing/internal'
 import type { AlarmEntry } from './alarms.ts'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
@@ -18,7 +18,7 @@ import type { List } from './pages.ts'
 import type { ReplayEntry } from './replay/types.ts'
 import type { AuditCriteria } from './selection/criteria.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
-import { requireGroup } from './workers.ts'
+import { countInstances, requireGroup } from './workers.ts'
 
 /** Names a handler group, and who changes its limits for what reason. */
 export type LimitRequest = Pick<LimitChange, 'group' | 'actor' | 'reason'>
@@ -62,12 +62,12 @@ const requestShape = { group: text, actor: text, reason: text }
 export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
   const { limits: log } = context.control
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
-    await requireLimitable(context, group)
+    await requireGroup(context, group)
     await log.record({ group, actor, reason }, patch)
   }
   return {
     async limits(group) {
-      await requireLimitable(context, readShape({ group: text }, { group }).group)
+      await requireGroup(context, readShape({ group: text }, { group }).group)
       return limitStatusOf(group, await context.store.instances(), await log.current())
     },
     async setLimits(request) {
@@ -91,12 +91,6 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
   }
 }
 
-/** A group that only limits steps has no processor, so it is not among the handler groups. */
-async function requireLimitable(context: Context, group: string): Promise<void> {
-  const instances = await context.store.instances()
-  if (!instances.some(({ stepGroups }) => stepGroups?.includes(group))) await requireGroup(context, group)
-}
-
 /** Checks the values by the rules of the options that they replace. */
 function readPatch({ concurrency, globalConcurrency, rateLimit }: LimitPatch): LimitPatch {
   const patch = definedOptions<LimitPatch>({ concurrency, globalConcurrency, rateLimit })
@@ -118,12 +112,13 @@ export function limitStatusOf(
   instances: readonly LiveInstance[],
   changes: readonly LimitChange[],
 ): LimitStatus {
-  const reportOf = (some: readonly LiveInstance[]) => processorsOf(some, { axis: 'inbox', group }).at(-1)
+  const reportOf = (some: readonly LiveInstance[]) => limitReportsOf(some, group).at(-1)
   const { limits, configuredLimits = limits } = reportOf(instances) ?? {}
   const limitChange = changes.find((change) => change.group === group)
   const pending = instances.filter(
     (one) =>
-      isServedBy(one, 'inbox', group) && !isDeepStrictEqual(reportOf([one])?.override, limitChange?.override),
+      countInstances([one], group).instances > 0 &&
+      !isDeepStrictEqual(reportOf([one])?.override, limitChange?.override),
   )
   return { limits, configuredLimits, limitChange, pendingInstances: pending.length }
 }
@@ -150,6 +145,7 @@ export function describeLimits(limits: ProcessorLimits | LimitOverride): string 
       : rateLimit && `${String(rateLimit.max)} per ${String(rateLimit.perMs / 1000)} s`,
     rateLimit && rateLimit.burst && `bursts of ${String(rateLimit.burst)}`,
     ...('tenantLimits' in limits ? describeTenantLimits(limits.tenantLimits) : []),
+    'hasPlans' in limits && 'other limits by plan',
   ]
     .filter(Boolean)
     .join(', ')

@@ -1,10 +1,11 @@
-import type { Axis, WorkCount, WorkItem, StepRecord } from '@litebus/core/adapter'
-import { pauseOf, contractOfScope } from '@litebus/core/internal'
+import type { Axis, WorkCount, WorkItem, StepRecord, LimitReader } from '@litebus/core/adapter'
+import { hasAnyLimit, pauseOf, contractOfScope } from '@litebus/core/internal'
 import {
   actionsFor,
   canHandle,
   isServedBy,
   processorsOf,
+  limitReportsOf,
   readSituation,
   reasonOf,
   scheduleDigest,
@@ -19,6 +20,7 @@ import { readPage, type List } from './pages.ts'
 import { factsOf, matches, type Criteria, type KeyCriteria } from './selection/criteria.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
 import type { Page, PageRequest } from './types.ts'
+import { countInstances } from './workers.ts'
 
 /** Adds its reason and its actions to a message. */
 export async function explain(
@@ -87,10 +89,16 @@ export async function listGroups(
   const names = new Set([
     ...[...failed, ...cancelled].map(({ name }) => name),
     ...[...loads, ...pauses, ...changes, ...subscriptions].flatMap(({ group }) => group ?? []),
-    ...instances.flatMap(({ groups = [], processors = [] }) =>
-      axis === 'inbox' ? groups : processors.filter((one) => one.axis === axis).map(({ group }) => group),
+    ...instances.flatMap(({ groups = [], stepGroups = [], processors = [] }) =>
+      axis === 'inbox'
+        ? [...groups, ...stepGroups]
+        : processors.filter((one) => one.axis === axis).map(({ group }) => group),
     ),
   ])
+  const waits = new Map<string, Pick<GroupOverview, 'heldUntil' | 'waitingSteps'>>()
+  for (const group of axis === 'inbox' ? names : [])
+    if (limitReportsOf(instances, group).some(({ limits }) => hasAnyLimit(limits)))
+      waits.set(group, await limitWaitsOf(storage.inbox.limits, group))
   return [...names].sort().map((group) => {
     const processors = processorsOf(instances, { axis, group })
     const pause = pauseOf(pauses, group)
@@ -107,10 +115,9 @@ export async function listGroups(
         tenants: [],
       }),
       ...(pause && { pause }),
-      instances: instances.filter((one) => isServedBy(one, axis, group)).length,
-      pausedInstances: instances.filter(
-        ({ pausedGroups = [] }) => axis === 'inbox' && pausedGroups.includes(group),
-      ).length,
+      ...(axis === 'inbox'
+        ? countInstances(instances, group)
+        : { instances: instances.filter((one) => isServedBy(one, axis, group)).length, pausedInstances: 0 }),
       ...(sum && {
         timing: {
           waitMs: sum.waitMs / sum.count,
@@ -124,7 +131,13 @@ export async function listGroups(
       ...(axis === 'inbox'
         ? limitStatusOf(group, instances, changes)
         : { limits: processors.at(-1)?.limits }),
-      waitsFor: processors.find(({ waitsFor }) => waitsFor !== undefined)?.waitsFor,
+      ...waits.get(group),
+      // The store knows of a hold, and of its end, before the instances report it.
+      waitsFor: waits.get(group)?.heldUntil
+        ? 'hold'
+        : (axis === 'inbox' ? limitReportsOf(instances, group) : processors).find(
+            ({ waitsFor }) => waitsFor !== undefined && waitsFor !== 'hold',
+          )?.waitsFor,
       subscriptions: subscriptions
         .filter((one) => one.group === group)
         .map(({ contract }) => ({
@@ -133,6 +146,17 @@ export async function listGroups(
         })),
     }
   })
+}
+
+const maxCountedSteps = 10_000
+
+async function limitWaitsOf(
+  limits: LimitReader,
+  group: string,
+): Promise<Pick<GroupOverview, 'heldUntil' | 'waitingSteps'>> {
+  const hold = await limits.holdOf(group)
+  const waitingSteps = await limits.countTickets(group, maxCountedSteps)
+  return { ...(hold && { heldUntil: hold.until }), ...(waitingSteps > 0 && { waitingSteps }) }
 }
 
 /** Lists one page of the schedules. */

@@ -8,6 +8,7 @@ import type {
   SubscriptionStore,
   TimerStore,
   JobStore,
+  LimitReader,
   SagaStore,
   StepStore,
   WorkStore,
@@ -21,6 +22,7 @@ export interface OperationsStorage {
     Pick<InboxStore, 'partition'> & {
       readonly jobs: Pick<JobStore, 'read'>
       readonly output: Pick<OutputStore, 'read'>
+      readonly limits: LimitReader
       readonly steps: Pick<StepStore, 'read'>
       readonly sagas: Pick<SagaStore, 'read' | 'list' | 'listStuck' | 'jobIdsOf'>
     }

@@ -192,9 +192,12 @@ export interface MessagePayload {
   readonly progress?: string
   /** The result of a job, as JSON. */
   readonly result?: string
-  /** The output of a job, as one JSON array for each step. Of a long output, only about the first 256 KiB. */
+  /**
+   * The newest 256 KiB of a job's output, as a JSON array for each step. `hasGap` says that values of that step could not be
+   * stored, and `hasMore` that older values are left out.
+   */
   readonly output?: {
-    readonly steps: readonly { readonly step: string; readonly values: string }[]
+    readonly steps: readonly { readonly step: string; readonly values: string; readonly hasGap?: true }[]
     readonly hasMore: boolean
   }
   /** Why a part is still encrypted. */

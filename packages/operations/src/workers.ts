@@ -17,6 +17,21 @@ export async function instanceUsers({ store }: Context): Promise<readonly string
   return [...new Set((await store.instances()).flatMap(({ user }) => user ?? []))]
 }
 
+/** The number of instances that run the handlers or steps of an inbox group, and of those that have paused it. */
+export function countInstances(
+  instances: readonly LiveInstance[],
+  group: string,
+): Pick<GroupStatus, 'instances' | 'pausedInstances'> {
+  const running = instances.filter(
+    (one) => isServedBy(one, 'inbox', group) || one.stepGroups?.includes(group),
+  )
+  const paused = instances.filter(
+    ({ pausedGroups = [], stepLimits = [] }) =>
+      pausedGroups.includes(group) || stepLimits.some((one) => one.group === group && one.isPaused),
+  )
+  return { instances: running.length, pausedInstances: paused.length }
+}
+
 /** Lists the instances, and every group of which the storage has a trace. */
 export async function listWorkers({ store, control, storage }: Context): Promise<Workers> {
   const instances = await store.instances()
@@ -31,7 +46,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
     processors.flatMap(({ pausedContracts = [] }) => pausedContracts)
   const names = new Set([
     ...instances.flatMap(contractsOf).map((contract) => contractScope + contract),
-    ...instances.flatMap(({ groups = [] }) => groups),
+    ...instances.flatMap(({ groups = [], stepGroups = [] }) => [...groups, ...stepGroups]),
     ...traces.flatMap(({ group }) => group ?? []),
   ])
   const groups = [...names].sort().map((group) => {
@@ -54,8 +69,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
     }
     return definedOptions<GroupStatus>({
       group,
-      instances: instances.filter((instance) => isServedBy(instance, 'inbox', group)).length,
-      pausedInstances: instances.filter(({ pausedGroups = [] }) => pausedGroups.includes(group)).length,
+      ...countInstances(instances, group),
       pause: pauseOf(pauses, group),
     })
   })
@@ -63,7 +77,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
 }
 
 /**
- * Records a pause or resume.
+ * Records a pause or resume. A resume also ends the holds of its groups.
  *
  * @throws ArgumentError for an unknown group or contract, since a misspelt name would pause nothing.
  */
@@ -95,6 +109,9 @@ export async function setState(
     actor,
     reason,
   })
+  if (state === 'running' && contract === undefined)
+    for (const resumed of group === undefined ? await groupsOf(context) : [group])
+      await context.storage.inbox.limits.endHolds(resumed)
   if (state === 'paused' && contract !== undefined && publishing === undefined)
     context.logger.warn(
       "the pause of a contract also stops its publishing, so other services may time out: choose with publishing: 'continue' or 'pause'",
@@ -102,11 +119,14 @@ export async function setState(
     )
 }
 
+async function groupsOf(context: Context): Promise<readonly string[]> {
+  const { groups } = await listWorkers(context)
+  return groups.map(({ group }) => group).filter((name) => !name.startsWith(contractScope))
+}
+
 /** @throws ArgumentError unless the storage has a trace of the handler group. */
 export async function requireGroup(context: Context, group: string): Promise<void> {
-  const known = (await listWorkers(context)).groups
-    .map((status) => status.group)
-    .filter((name) => !name.startsWith(contractScope))
+  const known = await groupsOf(context)
   if (!known.includes(group))
     throw new ArgumentError(
       `expected a handler group of this service (${known.join(', ') || 'it has none'}), found ${group}`,

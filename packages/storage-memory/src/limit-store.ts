@@ -38,14 +38,20 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       const { sequence = 0 } = state.byId.get(id) ?? {}
       for (const [group, { tickets }] of state.groups) {
         const ticket = tickets.of(sequence).get(step)
-        if (ticket !== undefined && ticket.run === undefined) return Promise.resolve({ group, key: ticket.key })
+        if (ticket !== undefined && ticket.run === undefined)
+          return Promise.resolve({ group, key: ticket.key })
       }
       return Promise.resolve(undefined)
     },
     countTickets(group, limit) {
       const { lines, called } = state.queueOf({ group }).tickets
       const uncalled = Object.values(lines).flatMap((ofKeys) => [...ofKeys.values()])
-      return Promise.resolve(Math.min(limit, uncalled.reduce((sum, { length }) => sum + length, called.size)))
+      return Promise.resolve(
+        Math.min(
+          limit,
+          uncalled.reduce((sum, { length }) => sum + length, called.size),
+        ),
+      )
     },
     read: (query) => Promise.resolve(readLine(state.queueOf(query), query, clock.now())),
     take(lease, group, requests) {
@@ -127,7 +133,10 @@ function readLine(queue: GroupQueue, query: TicketQuery, now: number): TicketLin
   }
 }
 
-function ticketOf({ job, step, key, cost, position, isOwn, reservedUntil }: StoredTicket, now: number): Ticket {
+function ticketOf(
+  { job, step, key, cost, position, isOwn, reservedUntil }: StoredTicket,
+  now: number,
+): Ticket {
   return {
     ...{ sequence: String(job.sequence), step, key, cost, position, isOwn, priority: priorityOf(job) },
     ...(reservedUntil !== undefined && { reservedForMs: reservedUntil - now }),

@@ -25,7 +25,11 @@ export class TenantCounters {
     const tenant = tenantOf(row)
     if (tenantLimits === undefined || tenant === '') return 0
     const limit = limitOfTenant(tenantLimits, tenant) ?? {}
-    const { slots, tokens, heldForMs } = this.of(tenant).allowance(limit, this.#tickets.share(now, tenant), now)
+    const { slots, tokens, heldForMs } = this.of(tenant).allowance(
+      limit,
+      this.#tickets.share(now, tenant),
+      now,
+    )
     if (heldForMs > 0) return heldForMs
     if (limit.rateLimit !== undefined && tokens < 1) return nextTokenInMs(limit.rateLimit, tokens)
     return slots < 1 ? Infinity : 0

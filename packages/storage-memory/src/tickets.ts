@@ -40,7 +40,9 @@ export class Tickets {
       return
     }
     const line = this.lines[priorityOf(job)].get(key) ?? []
-    const before = line.findLastIndex((one) => (one.job.sequence - job.sequence || one.position - position) <= 0)
+    const before = line.findLastIndex(
+      (one) => (one.job.sequence - job.sequence || one.position - position) <= 0,
+    )
     line.splice(before + 1, 0, ticket)
     this.lines[priorityOf(job)].set(key, line)
   }

@@ -2,6 +2,7 @@ import type { Command } from '../history.ts'
 import { drain, on, scenario, variantsOfFirst, wait } from './scenario.ts'
 
 const all = (['smooth', 'bumpy', 'stranded'] as const).map((trip): Command => ({ on, trip }))
+const surveys = (['plain', 'holdKey', 'plain'] as const).map((survey, n): Command => ({ on: n, survey }))
 const deploy = { on, deploy: { dropMovedFrom: true } } as const
 const finish = { on, rollout: 'finish' } as const
 const judges = ['stepsOnce', 'stepWaits', 'stepOutput'] as const
@@ -34,6 +35,31 @@ export const trips = [
     ...all,
     ...all,
   ]),
+  scenario(
+    'limited steps keep to their slots and holds while an operator changes the limits',
+    ['stepSlots', 'stepHolds', 'stepTurns'],
+    { ...service, instances: 2 },
+    [
+      ...surveys,
+      { on, survey: 'holdGroup' },
+      wait(4000),
+      { on, survey: 'lower' },
+      ...surveys,
+      wait(20_000),
+      { on, survey: 'reset' },
+      ...surveys,
+    ],
+  ),
+  ...variantsOfFirst(
+    [14, 8, 11, 20, 30].map((crashAfterCalls) =>
+      scenario(
+        `limited steps go on after a crash at call ${String(crashAfterCalls)}`,
+        ['stepTurns'],
+        { ...service, instances: 2 },
+        [{ on, crashAfterCalls }, ...surveys],
+      ),
+    ),
+  ),
   scenario('a step under a catch outlasts a stop and a lost storage', ['interruptedSteps'], service, [
     { on, trip: 'abroad' },
     wait(5000),

@@ -7,6 +7,7 @@ import type { TripAction } from '../history.ts'
 import type { Journal } from '../journal.ts'
 import type { Release } from '../releases.ts'
 import { bookings, fareLimit, legs, napMs } from './journal.ts'
+import { hotelGroup, surveyHandlerOf } from './surveys.ts'
 
 export const tripGroup = 'trips'
 const trip = defineJob<{ label: string; failures: number; isAbroad: boolean }>({ name: 'trip', version: 1 })
@@ -24,7 +25,9 @@ const failuresOf = { smooth: 0, bumpy: 1, stranded: 2, abroad: 0 }
 
 /** Partitions have no rate limits. */
 export function tripGroupsOf({ trips }: Release, { world }: Environment) {
-  return trips && !world.isPartitioned ? { fares: { rateLimit: fareLimit, stepsOnly: true } } : {}
+  return trips && !world.isPartitioned
+    ? { fares: { rateLimit: fareLimit, stepsOnly: true }, hotels: hotelGroup }
+    : {}
 }
 
 export function tripHandlersOf(release: Release, environment: Environment) {
@@ -92,6 +95,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
     }).catch(() => visas.push({ label, attempt: 0, end: 'caught' }))
   const common = { group: tripGroup, transactional: true }
   return [
+    ...(isLimited ? [surveyHandlerOf(service, tripGroup, environment)] : []),
     defineWorkflow({
       contract: trip,
       group: tripGroup,

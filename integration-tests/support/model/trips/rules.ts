@@ -1,6 +1,6 @@
 /* What the manual promises for the steps of workflows. This file must import nothing from the packages. */
 import type { Journal } from '../journal.ts'
-import { bookings, fareLimit, legs, napMs } from './journal.ts'
+import { bookings, callMs, fareLimit, holdMs, hotelConcurrency, legs, napMs } from './journal.ts'
 
 const effectsOf = ({ trips, committed }: Journal, label: string, names: readonly string[]) =>
   trips.writes.filter((one) => one.label === label && names.includes(one.name) && committed.has(one.step))
@@ -78,4 +78,49 @@ function* stepRates({ trips: { quotes }, isCalm }: Journal) {
   }
 }
 
-export const tripRules = { stepOutput, stepRates, interruptedSteps, stepsOnce, stepWaits, cancelledParents }
+/** Steps keep to the concurrency of their group and key. An operator's lower limit applies after three seconds. */
+function* stepSlots({ trips: { calls, limitChanges }, isCalm }: Journal) {
+  if (!isCalm) return
+  for (const call of calls) {
+    const { service, key, fromMs } = call
+    const running = calls
+      .slice(0, calls.indexOf(call) + 1)
+      .filter((one) => one.service === service && (one.untilMs ?? one.fromMs + callMs) > fromMs)
+    const change = limitChanges.findLast((one) => one.service === service && one.fromMs <= fromMs)
+    const limit = change?.isLowered === true && change.untilMs + 3000 < fromMs ? 1 : hotelConcurrency
+    yield (
+      running.length > limit &&
+      `${String(running.length)} steps of ${service} ran under a limit of ${String(limit)}`
+    )
+    yield running.filter((one) => one.key === key).length > 1 && `two steps of the key ${key} ran together`
+  }
+}
+
+/** No step starts during the hold of its group or key, whatever happens to the limits. A step may start while the hold is being stored. */
+function* stepHolds({ trips: { calls, holds }, isExact }: Journal) {
+  for (const { service, key, fromMs } of isExact ? holds : [])
+    for (const call of calls.filter((one) => one.service === service && one.fromMs > fromMs + 50))
+      yield (
+        call.key === (key ?? call.key) &&
+        call.fromMs < fromMs + holdMs &&
+        `a step of ${call.key} started ${String(call.fromMs - fromMs)} ms into a hold`
+      )
+}
+
+/** Under any fault, each job with limited steps finishes, and leaves no ticket. */
+function* stepTurns({ trips: { surveys, finished, ticketsLeft } }: Journal) {
+  for (const label of surveys) yield !finished.has(label) && `${label} never finished`
+  for (const count of ticketsLeft) yield count > 0 && `${String(count)} tickets were left`
+}
+
+export const tripRules = {
+  stepOutput,
+  stepRates,
+  stepSlots,
+  stepHolds,
+  stepTurns,
+  interruptedSteps,
+  stepsOnce,
+  stepWaits,
+  cancelledParents,
+}

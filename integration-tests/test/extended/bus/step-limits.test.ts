@@ -106,8 +106,7 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
         handlers: [
           defineWorkflow({
             contract: summarize,
-            handle: (_, { step }) =>
-              step('call', ({ attempt }) => call('step', attempt), { limitsOf: 'ai' }),
+            handle: (_, { step }) => step('call', ({ attempt }) => call('step', attempt), { limitsOf: 'ai' }),
           }),
           defineHandler({
             contract: ask,
@@ -242,7 +241,10 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
         await step('call', () => calls.push(tenantId), { limitsOf: 'ai' })
       },
     })
-    await using bus = await open({ groups: { ai: { stepsOnly: true, rateLimit: hourly } }, handlers: [workflow] })
+    await using bus = await open({
+      groups: { ai: { stepsOnly: true, rateLimit: hourly } },
+      handlers: [workflow],
+    })
     await bus.sendBatch(summarize, entries(40), { tenantId: 'large' })
     await bus.runUntilIdle()
     await bus.deliver(summarize, 0, { tenantId: 'small' })
@@ -262,11 +264,15 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
       group,
       async handle(host, { step }) {
         const limitKey = `host ${String(host)}`
-        const call = () => (calls.push(limitKey) === 1 ? postpone({ afterMs: 600_000, holdKey: true }) : undefined)
+        const call = () =>
+          calls.push(limitKey) === 1 ? postpone({ afterMs: 600_000, holdKey: true }) : undefined
         await step('call', call, { ...options, limitKey })
       },
     })
-    await using bus = await open({ groups: { ai: { ...more, tenantLimits: { concurrency: 1 } } }, handlers: [workflow] })
+    await using bus = await open({
+      groups: { ai: { ...more, tenantLimits: { concurrency: 1 } } },
+      handlers: [workflow],
+    })
     for (const host of [1, 1, 2]) await bus.deliver(summarize, host)
     await bus.advance(300_000)
     expect(calls).toEqual(['host 1', 'host 2'])
@@ -274,26 +280,33 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
     expect(calls).toEqual(['host 1', 'host 2', 'host 1', 'host 1'])
   })
 
-  it.each(['step', 'handler'])('follow the plan of a tenant for a %s, and a change of it within a minute', async (user) => {
-    const calls: unknown[] = []
-    const paying = new Set(['rich'])
-    const overrides = (tenant: string) =>
-      Promise.resolve(paying.has(tenant) ? { rateLimit: { max: 1000, perMs: 1000 } } : undefined)
-    const call = ({ tenantId }: { tenantId?: string }) => void calls.push(tenantId)
-    await using bus = await open({
-      groups: { ai: { tenantLimits: { rateLimit: hourly, overrides } } },
-      handlers: [
-        defineWorkflow({ contract: summarize, handle: (_, { step }) => step('call', call, { limitsOf: 'ai' }) }),
-        defineHandler({ contract: ask, group: 'ai', handle: (_, context) => call(context) }),
-      ],
-    })
-    for (const tenantId of ['rich', 'poor']) await bus.sendBatch(user === 'step' ? summarize : ask, entries(3), { tenantId })
-    await bus.advance(30_000)
-    expect(calls.toSorted()).toEqual(['poor', 'rich', 'rich', 'rich'])
-    paying.add('poor')
-    for (let seconds = 0; seconds < 60; seconds += 10) await bus.advance(10_000)
-    expect(calls).toHaveLength(6)
-  })
+  it.each(['step', 'handler'])(
+    'follow the plan of a tenant for a %s, and a change of it within a minute',
+    async (user) => {
+      const calls: unknown[] = []
+      const paying = new Set(['rich'])
+      const overrides = (tenant: string) =>
+        Promise.resolve(paying.has(tenant) ? { rateLimit: { max: 1000, perMs: 1000 } } : undefined)
+      const call = ({ tenantId }: { tenantId?: string }) => void calls.push(tenantId)
+      await using bus = await open({
+        groups: { ai: { tenantLimits: { rateLimit: hourly, overrides } } },
+        handlers: [
+          defineWorkflow({
+            contract: summarize,
+            handle: (_, { step }) => step('call', call, { limitsOf: 'ai' }),
+          }),
+          defineHandler({ contract: ask, group: 'ai', handle: (_, context) => call(context) }),
+        ],
+      })
+      for (const tenantId of ['rich', 'poor'])
+        await bus.sendBatch(user === 'step' ? summarize : ask, entries(3), { tenantId })
+      await bus.advance(30_000)
+      expect(calls.toSorted()).toEqual(['poor', 'rich', 'rich', 'rich'])
+      paying.add('poor')
+      for (let seconds = 0; seconds < 60; seconds += 10) await bus.advance(10_000)
+      expect(calls).toHaveLength(6)
+    },
+  )
 
   it('delete the ticket of a step that is aborted', async () => {
     const workflow = defineWorkflow({
@@ -306,7 +319,10 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
         await sleep('rest', 10 * hourMs)
       },
     })
-    await using bus = await open({ groups: { ai: { stepsOnly: true, rateLimit: hourly } }, handlers: [workflow] })
+    await using bus = await open({
+      groups: { ai: { stepsOnly: true, rateLimit: hourly } },
+      handlers: [workflow],
+    })
     await bus.deliver(summarize, 0)
     const before = await bus.storage.inbox.limits.countTickets('ai', 10)
     await bus.advance(61_000)
@@ -315,9 +331,19 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
 
   it.each<[string, NonNullable<Options['groups']>, StepOptions, boolean]>([
     ['the limiting group', { ai: { stepsOnly: true, globalConcurrency: 1 } }, { limitsOf: 'ai' }, true],
-    ['a key', { ai: { stepsOnly: true, tenantLimits: { concurrency: 1 } } }, { limitsOf: 'ai', limitKey: 'a' }, true],
+    [
+      'a key',
+      { ai: { stepsOnly: true, tenantLimits: { concurrency: 1 } } },
+      { limitsOf: 'ai', limitKey: 'a' },
+      true,
+    ],
     ['the own group', { default: { globalConcurrency: 1 } }, { limitsOf: 'default' }, true],
-    ['the own group with a rate', { default: { globalConcurrency: 1, rateLimit: { max: 50, perMs: 1000 } } }, {}, true],
+    [
+      'the own group with a rate',
+      { default: { globalConcurrency: 1, rateLimit: { max: 50, perMs: 1000 } } },
+      {},
+      true,
+    ],
     ['a key of the own group', { default: { tenantLimits: { concurrency: 1 } } }, { limitKey: 'a' }, true],
     [
       'the group of the workflow',
@@ -325,27 +351,38 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
       { limitsOf: 'ai' },
       false,
     ],
-  ])('finish all jobs one call at a time on two instances, with a concurrency of 1 on %s', async (_, groups, options, isParallel) => {
-    await using scope = new AsyncDisposableStack()
-    const data = scope.use(await testStorage(kind))
-    const seen = { running: 0, most: 0, calls: 0 }
-    const call = async () => {
-      seen.most = Math.max(seen.most, ++seen.running)
-      await delay(20)
-      seen.running -= 1
-      seen.calls += 1
-    }
-    const handlers = [paging(call, options, { isParallel })]
-    const start = async () => {
-      const bus = createBus({ storage: data.open(), logger: silentLogger, worker: { pollMs: 50 }, groups, handlers })
-      await scope.use(bus).start()
-      return bus
-    }
-    const [bus] = [await start(), await start()]
-    for (const { id } of await bus.sendBatch(summarize, entries(4, 3)))
-      expect(await bus.jobOf(summarize, id).wait({ timeoutMs: 60_000 })).toMatchObject({ state: 'succeeded' })
-    expect(seen).toEqual({ running: 0, most: 1, calls: 12 })
-  })
+  ])(
+    'finish all jobs one call at a time on two instances, with a concurrency of 1 on %s',
+    async (_, groups, options, isParallel) => {
+      await using scope = new AsyncDisposableStack()
+      const data = scope.use(await testStorage(kind))
+      const seen = { running: 0, most: 0, calls: 0 }
+      const call = async () => {
+        seen.most = Math.max(seen.most, ++seen.running)
+        await delay(20)
+        seen.running -= 1
+        seen.calls += 1
+      }
+      const handlers = [paging(call, options, { isParallel })]
+      const start = async () => {
+        const bus = createBus({
+          storage: data.open(),
+          logger: silentLogger,
+          worker: { pollMs: 50 },
+          groups,
+          handlers,
+        })
+        await scope.use(bus).start()
+        return bus
+      }
+      const [bus] = [await start(), await start()]
+      for (const { id } of await bus.sendBatch(summarize, entries(4, 3)))
+        expect(await bus.jobOf(summarize, id).wait({ timeoutMs: 60_000 })).toMatchObject({
+          state: 'succeeded',
+        })
+      expect(seen).toEqual({ running: 0, most: 1, calls: 12 })
+    },
+  )
 
   it('let steps and a backlog of handlers share one slot', async () => {
     await using data = await testStorage(kind)
@@ -413,10 +450,7 @@ describe('the limits of steps', () => {
   const groups = { ai: { stepsOnly: true, rateLimit: hourly } }
 
   it.each<[StepOptions, string]>([
-    [
-      { limitsOf: 'al' },
-      'expected a group with a limit in limitsOf of the step "page 0", found al',
-    ],
+    [{ limitsOf: 'al' }, 'expected a group with a limit in limitsOf of the step "page 0", found al'],
     [{ limitsOf: 'default' }, 'found default'],
     [{ limitsOf: 'constructor' }, 'found constructor'],
     [{ limitsOf: 'ai', cost: 0 }, 'a positive number as the cost'],

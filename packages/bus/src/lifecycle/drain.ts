@@ -72,7 +72,9 @@ async function runDueWork<TTransaction>(
     const before = changes()
     const isHeld = (await allEnded(runtimes.map((runtime) => runRound(runtime, limit)))).includes(true)
     // Steps that wait for a limit are due work too, if their turn comes in time.
-    const turnInMs = limit.isOver() ? Infinity : Math.min(...(await allEnded(runtimes.map(({ limits }) => limits.pass()))))
+    const turnInMs = limit.isOver()
+      ? Infinity
+      : Math.min(...(await allEnded(runtimes.map(({ limits }) => limits.pass()))))
     if (changes() !== before) waits = 0
     else if (runtimes.some(({ plan }) => plan.options.clock.monotonic() + turnInMs < limit.deadline))
       await sleep(systemClock, Math.min(turnInMs, heldWork.waitMs))

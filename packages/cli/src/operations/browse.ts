@@ -152,7 +152,7 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
       columns: [
         { title: 'group', value: ({ group }) => group },
         { title: 'instances', value: ({ instances }) => instances },
-        { title: 'waiting', value: (row) => countCell(row.awaiting, row) },
+        { title: 'waiting', value: (row) => countCell(row.awaiting + (row.waitingSteps ?? 0), row) },
         { title: 'running', value: (row) => countCell(row.leased, row) },
         { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
@@ -160,7 +160,8 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         ...limitColumns,
         {
           title: 'waits for',
-          value: ({ pause, waitsFor = '-' }) => (pause === undefined ? waitsFor : 'resume'),
+          value: ({ pause, heldUntil, waitsFor = '-' }) =>
+            pause ? 'resume' : heldUntil ? `hold until ${timeOf(heldUntil)}` : waitsFor,
         },
         {
           title: 'largest tenants',

@@ -1,12 +1,23 @@
 import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { selectionUrl, storeOf } from '../actions/selection.ts'
-import { badge, buttons, card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
+import {
+  badge,
+  buttons,
+  card,
+  choices,
+  detail,
+  link,
+  pager,
+  relativeTime,
+  table,
+  urlOf,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatDuration, formatElapsed, formatEstimate } from '../ui/format.ts'
 import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
-import { groupState, pauseLink } from './workers.ts'
+import { endHoldLink, groupState, pauseLink } from './workers.ts'
 
 export async function groupsPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
@@ -44,10 +55,16 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
     State: (one) => [
       groupState(one),
       detail(link(urlOf('workers'), counted(one.instances, 'instance'))),
-      one.waitsFor && badge('warning', `Waits for its ${one.waitsFor}`),
+      one.heldUntil
+        ? [
+            badge('warning', 'Held'),
+            detail('A handler or step has asked for a hold, which ends ', relativeTime(one.heldUntil, visit)),
+          ]
+        : one.waitsFor && badge('warning', `Waits for its ${one.waitsFor}`),
     ],
-    Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs, isEstimate }) => [
+    Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs, isEstimate, waitingSteps }) => [
       list({ group, state: 'awaiting' }, `${formatEstimate(awaiting, isEstimate)} waiting`),
+      waitingSteps !== undefined && detail(`${counted(waitingSteps, 'step')} waiting`),
       leased > 0 && detail(list({ group, state: 'leased' }, `${formatEstimate(leased, isEstimate)} running`)),
       retryScheduled > 0 &&
         detail(
@@ -80,6 +97,12 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
         Object.entries(origins).map(([label, value]) => value && [detail(tag('strong', label)), value]),
       ]
     },
-    Action: (one) => axis === 'inbox' && buttons(pauseLink(visit, one), limitLinks(visit, one.group, one)),
+    Action: (one) =>
+      axis === 'inbox' &&
+      buttons(
+        pauseLink(visit, one),
+        one.heldUntil && !one.pause && endHoldLink(visit, one.group),
+        limitLinks(visit, one.group, one),
+      ),
   })
 }

@@ -1,7 +1,8 @@
 import type { MessageDetails } from '@litebus/operations'
 import { card, link, notice, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { formatPayload } from '../ui/payload.ts'
+import { stepOutput } from '../ui/output.ts'
+import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { Visit } from '../visit.ts'
 
 /** The part of the message page that shows the course of a job. Progress, output and result count as payload. */
@@ -25,11 +26,16 @@ export async function jobSection(
     return notice('info', 'Its progress, output and result need the permission for payloads.')
   const { progress, result, output } = (await visit.read(visit.operations.payload(axis, id))) ?? {}
   const shown = (heading: string, text: string | undefined): Content =>
-    text && card(heading, tag('pre', formatPayload(Buffer.from(text))))
+    text &&
+    card(
+      heading,
+      tag('pre', formatPayload(Buffer.from(text))),
+      Buffer.byteLength(text) > maxPayloadBytes && notice('info', 'Only its start is shown.'),
+    )
   return [
     shown('Progress', progress),
-    output?.steps.map(({ step, values }) => shown(step === '' ? 'Output' : `Output of ${step}`, values)),
-    output?.hasMore === true ? notice('info', 'Only the start of the output is shown.') : undefined,
+    output?.steps.map((one) => card(one.step === '' ? 'Output' : `Output of ${one.step}`, stepOutput(one))),
+    output?.hasMore === true ? notice('info', 'Only the newest part of the output is shown.') : undefined,
     shown('Result', result),
   ]
 }

@@ -91,6 +91,10 @@ export function pauseLink(visit: Visit, { group, pause }: GroupStatus): Content 
     : changeLink(visit, 'resume', group, 'Resume…')
 }
 
+export function endHoldLink(visit: Visit, group: string): Content {
+  return changeLink(visit, 'resume', group, 'End the hold…')
+}
+
 export function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {
   const progress = detail(`${formatCount(pausedInstances)} of ${counted(instances, 'instance')} paused`)
   if (pause !== undefined)

@@ -90,6 +90,7 @@ button:disabled { opacity: .5; cursor: progress }
 .action textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; resize: vertical }
 .action label input, .action .fields select, .action textarea { border-color: var(--muted) }
 summary { cursor: pointer }
+.output { display: flex; flex-direction: column-reverse; max-height: 420px; overflow: auto }
 details pre { max-height: 240px; overflow: auto }
 small.bad, small.warning { color: var(--tone) }
 .buttons { display: flex; flex-wrap: wrap; align-items: baseline; gap: 6px 10px }

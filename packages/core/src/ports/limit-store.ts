@@ -125,7 +125,11 @@ export interface LimitStore extends LimitReader {
    * token, counting `paidTokens`. Reservations are ignored. The rest of its cost is then taken from the buckets. It has its slots
    * until `drop`, but only while this lease is held.
    */
-  take(lease: Lease, group: string, requests: readonly TicketRequest[]): Promise<readonly boolean[] | undefined>
+  take(
+    lease: Lease,
+    group: string,
+    requests: readonly TicketRequest[],
+  ): Promise<readonly boolean[] | undefined>
   /**
    * Gives uncalled tickets a reservation, and makes their jobs due. Returns false and does nothing if the version of the line
    * has changed, since another process has then called tickets for the same slots and tokens.

@@ -38,7 +38,8 @@ export interface ProcessorReport {
   /** Whether a key continues after a dead letter. */
   readonly skipsDeadLetters: boolean
   /** What keeps it from leasing more. */
-  readonly waitsFor?: 'concurrency' | 'globalConcurrency' | 'rateLimit' | 'tenantLimits' | 'hold' | 'broker' | undefined
+  readonly waitsFor?:
+    'concurrency' | 'globalConcurrency' | 'rateLimit' | 'tenantLimits' | 'hold' | 'broker' | undefined
   /** Whether the `concurrency` that it waits for is that of suspects, which run one at a time. */
   readonly waitsForSuspects?: boolean
   /** Milliseconds since it last leased or started a message, or since it was created. */
@@ -64,4 +65,10 @@ export interface ProcessorReport {
 }
 
 /** The limits of a group that has only steps. Their `concurrency` is 0, since it has no processor. */
-export type StepLimitReport = Pick<ProcessorReport, 'group' | 'limits' | 'override' | 'configuredLimits' | 'waitsFor'>
+export type StepLimitReport = Pick<
+  ProcessorReport,
+  'group' | 'limits' | 'override' | 'configuredLimits' | 'waitsFor'
+> & {
+  /** Whether the instance follows a pause of the group. */
+  readonly isPaused?: boolean
+}

@@ -28,6 +28,25 @@ export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
         )
       },
     },
+    limits: {
+      holdOf: async (group, key) =>
+        (await inboxes.read(({ limits }) => limits.holdOf(group, key)))
+          .flatMap((hold) => hold ?? [])
+          .sort((a, b) => b.until.getTime() - a.until.getTime())[0],
+      async endHolds(group) {
+        await inboxes.all(({ limits }) => limits.endHolds(group))
+      },
+      ticketOf: async (id, step) =>
+        (await inboxes.read(({ limits }) => limits.ticketOf(id, step))).find(Boolean),
+      countTickets: async (group, limit) =>
+        Math.min(
+          limit,
+          (await inboxes.read(({ limits }) => limits.countTickets(group, limit))).reduce(
+            (sum, count) => sum + count,
+            0,
+          ),
+        ),
+    },
     steps: { read: async (id) => (await inboxes.read(({ steps }) => steps.read(id))).flat() },
     sagas: combineSagas(inboxes.to(({ sagas }) => sagas)),
   }

@@ -7,7 +7,7 @@ export interface ProblemSource extends SituationSource {
   readonly store: OperationsStore
   /** Its sagas and subscriptions. */
   readonly storage: {
-    readonly inbox: { readonly sagas: Pick<SagaStore, 'listStuck'> }
+    readonly inbox: SituationSource['storage']['inbox'] & { readonly sagas: Pick<SagaStore, 'listStuck'> }
     readonly subscriptions: SubscriptionStore
   }
   /** Whether the store is a partition. */

@@ -2,10 +2,13 @@ import type {
   Axis,
   ControlChange,
   ControlLog,
+  LimitHold,
+  LimitReader,
   ServiceInstance,
   LiveInstance,
   OperationsStore,
   ProcessorReport,
+  StepLimitReport,
   TimerState,
   TimerStore,
 } from '@litebus/core/adapter'
@@ -20,6 +23,8 @@ export const standstillMs = 300_000
 export interface SituationSource {
   /** Its queries. */
   readonly store: Pick<OperationsStore, 'system' | 'instances' | 'backlogs'>
+  /** Its holds and tickets. */
+  readonly storage: { readonly inbox: { readonly limits: Pick<LimitReader, 'holdOf' | 'ticketOf'> } }
   /** Its pauses. */
   readonly control: Pick<ControlLog, 'pauses'>
   /** Its timers, which also tell the time of the store. */
@@ -36,16 +41,30 @@ export interface Situation extends TimerState {
   readonly pauses: readonly ControlChange[]
   /** Whether a group has a processor, including one without a bus. The first call reads the whole queue. */
   readonly hasProcessor: (axis: Axis, group: string) => Promise<boolean>
+  /** The hold that applies to a key of an inbox group. Each is read once. */
+  readonly holdOf: (group: string, key: string) => Promise<LimitHold | undefined>
+  /** Where a step waits for a limit. */
+  readonly ticketOf: LimitReader['ticketOf']
 }
 
 /** Reads the situation. */
-export async function readSituation({ store, control, timers }: SituationSource): Promise<Situation> {
+export async function readSituation({
+  store,
+  storage,
+  control,
+  timers,
+}: SituationSource): Promise<Situation> {
+  const { limits } = storage.inbox
+  const holds = new Map<string, Promise<LimitHold | undefined>>()
   const backlogs: Partial<Record<Axis, ReturnType<OperationsStore['backlogs']>>> = {}
   return {
     system: store.system,
     instances: await store.instances(),
     pauses: await control.pauses(),
     ...(await timers.state()),
+    holdOf: (group, key) =>
+      holds.getOrInsertComputed(`${group} ${key}`, () => limits.holdOf(group, key || undefined)),
+    ticketOf: (id, step) => limits.ticketOf(id, step),
     hasProcessor: async (axis, group) =>
       (await (backlogs[axis] ??= store.backlogs(axis))).some(
         (one) => one.group === group && one.hasProcessor,
@@ -103,6 +122,17 @@ export function processorsOf(
       .filter((one) => one.axis === axis && one.group === group)
       .map((one) => ({ ...one, instance })),
   )
+}
+
+/** What the instances report of the limits of an inbox group, whether it has handlers or only steps. The newest is last. */
+export function limitReportsOf(
+  instances: readonly LiveInstance[],
+  group: string,
+): readonly StepLimitReport[] {
+  return instances.flatMap((instance) => [
+    ...processorsOf([instance], { axis: 'inbox', group }),
+    ...(instance.stepLimits ?? []).filter((one) => one.group === group),
+  ])
 }
 
 /** Whether the keys of a group continue after a dead letter. */

@@ -4,8 +4,10 @@ import {
   pausedContractsOf,
   pauseOf,
   describeTenantLimits,
+  limitKeyOf,
   limitOfTenant,
 } from '@litebus/core/internal'
+import { holdWaitOf, ticketWaitOf } from './limit-waits.ts'
 import { outageWaitOf } from './outage-waits.ts'
 import { describeDeadLetter, describeSetAside } from './repairs.ts'
 import {
@@ -170,6 +172,8 @@ export async function reasonOf(
       text: hold.text,
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
+  const limited = await (isDue ? holdWaitOf : ticketWaitOf)(message, situation)
+  if (limited !== undefined) return { code: 'queued', detail: 'limited', text: limited }
   const heldWait = heldWaitOf(message, situation)
   if (isDue) {
     const ready = readyReason(item, able, situation.now)
@@ -263,7 +267,8 @@ function readyReason(
   const processors = processorsOf(able, message)
   const idleMs = Math.min(readyMs, ...processors.map(({ progressAgoMs }) => progressAgoMs))
   const limit = processors.find(
-    ({ waitsFor }) => waitsFor !== undefined && waitsFor !== 'broker' && waitsFor !== 'tenantLimits',
+    ({ waitsFor }) =>
+      waitsFor === 'concurrency' || waitsFor === 'globalConcurrency' || waitsFor === 'rateLimit',
   )
   if (limit !== undefined)
     return {
@@ -280,15 +285,17 @@ function readyReason(
           'The group has started nothing for over five minutes. Cancel the running messages that hang, or raise the limit.',
       }),
     }
-  const [ofTenant] = processors.flatMap(({ waitsFor, limits }) =>
-    waitsFor === 'tenantLimits' ? (limitOfTenant(limits.tenantLimits, message.tenantId) ?? []) : [],
-  )
+  const [ofTenant] = processors.flatMap(({ waitsFor, limits }) => {
+    if (waitsFor !== 'tenantLimits' || limitKeyOf(message) === '') return []
+    const limit = limitOfTenant(limits.tenantLimits, limitKeyOf(message))
+    return limits.hasPlans === true ? 'that of its plan' : limit ? describeTenantLimits(limit).join(', ') : []
+  })
   // Never a stall: tokens come by themselves, and a handler that hangs in a slot is reported as running.
   if (ofTenant !== undefined)
     return {
       code: 'queued',
       detail: 'tenantLimited',
-      text: `It is due, and waits for its turn within the limit of its tenant: ${describeTenantLimits(ofTenant).join(', ')}.`,
+      text: `It is due, and waits for its turn within the limit of its tenant: ${ofTenant}.`,
     }
   // The next message of a key takes its place in the line when the previous one starts.
   const mayFollowRun =

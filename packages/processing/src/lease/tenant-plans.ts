@@ -45,7 +45,9 @@ export function withKnownPlans(
       const onLate = () => new DOMException(`expected an answer within ${String(keepMs)} ms`, 'TimeoutError')
       if (!isPromiseLike(answer)) plan.limit = readTenantLimit(answer)
       else {
-        plan.limit = readTenantLimit(await withTimeout(Promise.resolve(answer), { clock, limitMs: keepMs, onLate }))
+        plan.limit = readTenantLimit(
+          await withTimeout(Promise.resolve(answer), { clock, limitMs: keepMs, onLate }),
+        )
         if (!isDeepStrictEqual(plan.limit, known)) onChange()
       }
     } catch (error) {

@@ -32,7 +32,10 @@ export function createBacklogGauge({
   loop,
 }: BacklogGaugeOptions): BacklogGauge {
   let last: (typeof reasons)[number] | undefined
-  const possible = reasons.filter((reason) => (reason !== 'tenantLimits' || tenantLimits !== undefined) && (reason !== 'hold' || axis === 'inbox'))
+  const possible = reasons.filter(
+    (reason) =>
+      (reason !== 'tenantLimits' || tenantLimits !== undefined) && (reason !== 'hold' || axis === 'inbox'),
+  )
   const unregister = possible.map((reason) =>
     telemetry.observe(
       groupWaitingInstruments[axis],

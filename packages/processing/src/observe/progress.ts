@@ -76,7 +76,8 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
       // free. That is reported as waiting for `concurrency`.
       limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
       if (hasLimitedTenants === true) limit ??= 'tenantLimits'
-      if (envelopes.length > 0) leasedAt = clock.monotonic()
+      // The time of a hold must not look like a stall afterwards.
+      if (envelopes.length > 0 || limitedBy === 'hold') leasedAt = clock.monotonic()
       caughtUpAt = more || limit !== undefined ? undefined : clock.monotonic()
     },
     report(blockedBy) {

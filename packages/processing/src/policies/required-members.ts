@@ -61,7 +61,17 @@ export const inboxStoreMembers: Members<InboxStore> = {
   forgetTimerCalls: true,
   jobs: { read: true, findByKey: true, hasKey: true, list: true, setProgress: true, cancel: true },
   output: { append: true, read: true, summarize: true, countChildren: true },
-  limits: { hold: true, read: true, take: true, call: true, drop: true, holdOf: true, endHolds: true, ticketOf: true, countTickets: true },
+  limits: {
+    hold: true,
+    read: true,
+    take: true,
+    call: true,
+    drop: true,
+    holdOf: true,
+    endHolds: true,
+    ticketOf: true,
+    countTickets: true,
+  },
   steps: {
     read: true,
     save: true,

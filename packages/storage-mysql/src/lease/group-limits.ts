@@ -34,7 +34,10 @@ export class Counters {
 
   /** Reads the counters without a lock, to choose candidates. */
   static async read(context: Context, read: Read, request: LeaseRequest): Promise<Counters> {
-    return new Counters(request, await readUsage(context, read, request.group ?? defaultGroup, countsLeases(request)))
+    return new Counters(
+      request,
+      await readUsage(context, read, request.group ?? defaultGroup, countsLeases(request)),
+    )
   }
 
   /** Locks the counters. Other lease calls of the group wait until the unit ends. */
@@ -96,7 +99,9 @@ export class Counters {
       if (rateLimit === undefined) return fullAt > this.#usage.now
       return tokensOf(counterOf(this.#usage, owner), rateLimit) < burstOf(rateLimit)
     })
-    unit.own.defer(saveCell(unit.t, limitCellOf(unit.context.axis, this.#request.group ?? defaultGroup), kept))
+    unit.own.defer(
+      saveCell(unit.t, limitCellOf(unit.context.axis, this.#request.group ?? defaultGroup), kept),
+    )
   }
 
   #limitOf(owner: string | null): TenantLimit {

@@ -22,7 +22,10 @@ import { callCellOf, readTicketLine } from './ticket-line.ts'
 
 export function createLimitStore(context: Context): LimitStore {
   const { t, database, ready } = context
-  const changeHolds = async (group: string, change: (holds: Holds, nowMs: number) => Omit<Holds, 'turnsOf'>) => {
+  const changeHolds = async (
+    group: string,
+    change: (holds: Holds, nowMs: number) => Omit<Holds, 'turnsOf'>,
+  ) => {
     await ready()
     await database.transaction('change the holds of a group', async ({ run, defer }) => {
       const cell = await lockCell(run, t, holdCellOf(group))
@@ -39,21 +42,28 @@ export function createLimitStore(context: Context): LimitStore {
       }),
     endHolds: (group) => changeHolds(group, () => ({})),
     async holdOf(group, key) {
-      const [row] = await readerOf(context, 'read a hold')(
-        `SELECT ${now} AS now, (SELECT doc FROM ${t.cell} WHERE name = ${binary(holdCellOf(group))}) AS doc`,
-      )
+      const [row] = await readerOf(
+        context,
+        'read a hold',
+      )(`SELECT ${now} AS now, (SELECT doc FROM ${t.cell} WHERE name = ${binary(holdCellOf(group))}) AS doc`)
       const { heldUntil = 0, keys = [] } = (parsed(row?.doc) ?? {}) as Partial<Holds>
       return laterHold(integer(row?.now) / 1000, heldUntil, keys.find(([one]) => one === key)?.[1] ?? 0, key)
     },
     async ticketOf(id, step) {
-      const [row] = await readerOf(context, 'read a ticket')(
+      const [row] = await readerOf(
+        context,
+        'read a ticket',
+      )(
         `SELECT k.grp, k.limit_key FROM ${t.queue} q FORCE INDEX (id) STRAIGHT_JOIN ${t.ticket} k FORCE INDEX (PRIMARY) ON k.seq = q.seq
         WHERE q.id = ${binary(id)} AND k.name = ${binary(nameOf(step))} AND k.state <> ${literal(TicketState.running)}`,
       )
       return row && { group: text(row.grp), key: text(row.limit_key) }
     },
     async countTickets(group, limit) {
-      const [row] = await readerOf(context, 'count tickets')(
+      const [row] = await readerOf(
+        context,
+        'count tickets',
+      )(
         `SELECT COUNT(*) AS count FROM (SELECT 1 FROM ${t.ticket} FORCE INDEX (line)
           WHERE grp = ${literal(group)} AND state < ${literal(TicketState.running)} LIMIT ${literal(limit)}) k`,
       )
@@ -67,7 +77,8 @@ export function createLimitStore(context: Context): LimitStore {
     drop: (lease, step) =>
       Unit.run(context, { doing: 'drop a ticket' }, async (unit) => {
         const job = await unit.lockLeased(lease)
-        if (job?.job.hasTickets === true) unit.own.defer(`DELETE FROM ${t.ticket} WHERE ${isTicket(job.seq, step)}`)
+        if (job?.job.hasTickets === true)
+          unit.own.defer(`DELETE FROM ${t.ticket} WHERE ${isTicket(job.seq, step)}`)
       }),
   }
 }
@@ -106,10 +117,20 @@ async function take(
       takeTokens(usage, key, cost, start.key)
       addRunning(usage, { ...doc, key })
     }
-    const values = [group, starts ? TicketState.running : job.priority, key, position, null, starts ? job.generation : null]
+    const values = [
+      group,
+      starts ? TicketState.running : job.priority,
+      key,
+      position,
+      null,
+      starts ? job.generation : null,
+    ]
     if (!starts || hasGroupSlot || hasKeySlot)
-      rows.push(`(${literal(job.seq)}, ${binary(nameOf(step))}, ${values.map((one) => literal(one)).join()}, ${jsonLiteral(doc)})`)
-    else if (job.job.hasTickets === true) own.defer(`DELETE FROM ${t.ticket} WHERE ${isTicket(job.seq, step)}`)
+      rows.push(
+        `(${literal(job.seq)}, ${binary(nameOf(step))}, ${values.map((one) => literal(one)).join()}, ${jsonLiteral(doc)})`,
+      )
+    else if (job.job.hasTickets === true)
+      own.defer(`DELETE FROM ${t.ticket} WHERE ${isTicket(job.seq, step)}`)
     return starts
   })
   const columns = ['grp', 'state', 'limit_key', 'position', 'reserved_until', 'generation', 'doc']
@@ -118,7 +139,13 @@ async function take(
       ON DUPLICATE KEY UPDATE ${columns.map((column) => `${column} = VALUES(${column})`).join()}`)
   if (rows.length > 0) job.job.hasTickets = true
   if (usage !== undefined && usage.buckets.size > 0 && started.includes(true))
-    own.defer(saveCell(t, cell, [...usage.buckets.values()].filter(([, , , fullAt = Infinity]) => fullAt > usage.now)))
+    own.defer(
+      saveCell(
+        t,
+        cell,
+        [...usage.buckets.values()].filter(([, , , fullAt = Infinity]) => fullAt > usage.now),
+      ),
+    )
   return started
 }
 

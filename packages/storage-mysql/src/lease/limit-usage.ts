@@ -11,7 +11,12 @@ import { integer, parsed, text, type Read } from '../sql/rows.ts'
  * The token buckets that are not full, each with its tokens at a time. The bucket of the whole group has no tenant. A step
  * does not know the rates of other tenants, so it adds the time at which the bucket can be forgotten.
  */
-export type Buckets = readonly (readonly [tenant: string | null, tokens: number, at: number, fullAt?: number])[]
+export type Buckets = readonly (readonly [
+  tenant: string | null,
+  tokens: number,
+  at: number,
+  fullAt?: number,
+])[]
 
 /** The document of the cell with the holds of a group. Its times are in milliseconds. `advanceTime` finds it by its first member. */
 export interface Holds {
@@ -108,9 +113,13 @@ export function addRunning({ running }: Usage, ticket: TicketDocument & { readon
 }
 
 /** The counter of a tenant, or for `null`, that of the group. */
-export function counterOf({ now, buckets, leased, running, heldUntil }: Usage, owner: string | null): LimitCounter {
+export function counterOf(
+  { now, buckets, leased, running, heldUntil }: Usage,
+  owner: string | null,
+): LimitCounter {
   const [, tokens = Infinity, at = now] = buckets.get(owner) ?? []
-  const rows = owner === null ? leased.values().reduce((sum, count) => sum + count, 0) : (leased.get(owner) ?? 0)
+  const rows =
+    owner === null ? leased.values().reduce((sum, count) => sum + count, 0) : (leased.get(owner) ?? 0)
   return {
     usedSlots: rows + (running.get(owner) ?? 0),
     tokens,

@@ -23,10 +23,12 @@ export async function readTicketLine(context: Context, query: TicketQuery): Prom
   const { ticket, cell } = context.t
   const { group, keys, sequences } = query
   const read = readerOf(context, 'read tickets')
-  const from = (index: string): string => `FROM ${ticket} FORCE INDEX (${index}) WHERE grp = ${literal(group)}`
+  const from = (index: string): string =>
+    `FROM ${ticket} FORCE INDEX (${index}) WHERE grp = ${literal(group)}`
   const inLine = (priority: Priority): string => `${from('line')} AND state = ${literal(Line[priority])}`
   // The version comes first, so that it is out of date if a call commits during the later statements.
-  const [head] = await read(`SELECT (SELECT doc FROM ${cell} WHERE name = ${binary(callCellOf(group))}) AS version,
+  const [head] =
+    await read(`SELECT (SELECT doc FROM ${cell} WHERE name = ${binary(callCellOf(group))}) AS version,
     ${priorities.map((priority) => `EXISTS (SELECT 1 ${inLine(priority)}) AS has_${priority}`).join()}`)
   const queries = [
     `${columns} ${from('PRIMARY')} AND ${isAmong('seq', sequences.map(Number), literal)} AND state <> ${literal(TicketState.running)}`,
@@ -66,7 +68,7 @@ async function walk(
   const fronts = new Map<string, readonly Row[]>()
   const limit = Math.max(pageSize, 2 * maxPerKey)
   for (const range of [`limit_key > ${literal(last)}`, `limit_key <= ${literal(last)}`])
-    for (let after = 'TRUE', isFull = true; isFull; ) {
+    for (let after = 'TRUE', isFull = true; isFull;) {
       const page = await read(select(`${range} AND ${after}`, limit))
       isFull = page.length === limit
       for (const [key, own] of Map.groupBy(page, (row) => text(row.limit_key))) {

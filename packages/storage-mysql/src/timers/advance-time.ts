@@ -30,14 +30,22 @@ export async function advanceTime(context: Context, ms: number): Promise<void> {
       await run(`SELECT doc FROM ${t.cell} WHERE LOCATE(${literal('{"turnsOf":')}, doc) = 1`)
     ).rows) {
       const { turnsOf, heldUntil = 0, keys = [] } = parsed(doc) as Holds
-      const holds: Holds = { turnsOf, heldUntil: heldUntil - ms, keys: keys.map(([key, until]) => [key, until - ms]) }
+      const holds: Holds = {
+        turnsOf,
+        heldUntil: heldUntil - ms,
+        keys: keys.map(([key, until]) => [key, until - ms]),
+      }
       defer(saveCell(t, holdCellOf(turnsOf), holds))
     }
     // Only the cells with buckets are arrays of arrays.
     for (const { name, doc } of (
       await run(`SELECT name, doc FROM ${t.cell} WHERE LOCATE(${literal('[[')}, doc) = 1 FOR UPDATE`)
     ).rows) {
-      const buckets: Buckets = (parsed(doc) as Buckets).map(([owner, tokens, at]) => [owner, tokens, at - micros(ms)])
+      const buckets: Buckets = (parsed(doc) as Buckets).map(([owner, tokens, at]) => [
+        owner,
+        tokens,
+        at - micros(ms),
+      ])
       defer(saveCell(t, nameOrNull(name) ?? '', buckets))
     }
     defer(`UPDATE ${t.ticket} SET reserved_until = reserved_until - ${span} WHERE reserved_until IS NOT NULL`)

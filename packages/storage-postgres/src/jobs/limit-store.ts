@@ -127,7 +127,13 @@ export function createLimitStore({
         'run',
         'call tickets',
         `select ${axis.fn('call_tickets')}($1, $2::bigint, $3::bigint[], $4::text[], $5)::text`,
-        [storedGroup(group), version, tickets.map(({ sequence }) => sequence), tickets.map(({ step }) => step), reserveMs],
+        [
+          storedGroup(group),
+          version,
+          tickets.map(({ sequence }) => sequence),
+          tickets.map(({ step }) => step),
+          reserveMs,
+        ],
       )
       if (isApplied === 'true') wake()
       return isApplied === 'true'
@@ -148,7 +154,9 @@ function lineOf({ version, cuts, tickets, counter, counters }: StoredLine): Tick
   const distinct = new Map(tickets.map((one) => [`${one[0]} ${one[1]}`, one]))
   return {
     version,
-    cutAt: Object.fromEntries(byCode.flatMap((priority, code) => (cuts[code] == null ? [] : [[priority, cuts[code]]]))),
+    cutAt: Object.fromEntries(
+      byCode.flatMap((priority, code) => (cuts[code] == null ? [] : [[priority, cuts[code]]])),
+    ),
     tickets: [...distinct.values()].map(ticketOf),
     counter: counterOf(counter),
     counters: new Map(Object.entries(counters ?? {}).map(([key, one]) => [key, counterOf(one)])),
@@ -157,7 +165,16 @@ function lineOf({ version, cuts, tickets, counter, counters }: StoredLine): Tick
 
 function ticketOf([sequence, step, key, cost, position, code, isOwn, reservedForMs]: StoredTicket): Ticket {
   const priority = byCode[code] ?? 'normal'
-  return { sequence, step, key, cost, position, priority, isOwn, ...(reservedForMs !== null && { reservedForMs }) }
+  return {
+    sequence,
+    step,
+    key,
+    cost,
+    position,
+    priority,
+    isOwn,
+    ...(reservedForMs !== null && { reservedForMs }),
+  }
 }
 
 function counterOf([usedSlots, tokens, agoMs, heldForMs]: StoredCounter): LimitCounter {

@@ -36,7 +36,11 @@ export async function leaseLimited(
     limitArguments(request),
   )
   const [slots, tokens, heldForMs, mayBeDue] = row ?? []
-  const allowance = { slots: Number(slots ?? Infinity), tokens: Number(tokens ?? Infinity), heldForMs: Number(heldForMs ?? 0) }
+  const allowance = {
+    slots: Number(slots ?? Infinity),
+    tokens: Number(tokens ?? Infinity),
+    heldForMs: Number(heldForMs ?? 0),
+  }
   const limit = allowedCount(request, allowance)
   if (limit === 0) return limitedBatch(request, allowance, mayBeDue === 'true')
   try {

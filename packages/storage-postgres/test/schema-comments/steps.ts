@@ -48,7 +48,8 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
     {
       seq: 'The job in inbox_queue',
       generation: 'Set while the step runs: the lease of its job, without which it has no slot',
-      reserved_until: 'Set once its job has been woken. Until then, lease calls leave it a slot and its tokens',
+      reserved_until:
+        'Set once its job has been woken. Until then, lease calls leave it a slot and its tokens',
       cost: 'Its tokens',
       position: 'Orders the tickets of one job',
       priority: 'That of its job',

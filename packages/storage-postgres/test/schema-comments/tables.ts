@@ -146,7 +146,12 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
   ],
   inbox_tenant: [
     'Counters for tenantLimits. A tenant without a row has all its slots and tokens',
-    { ...bucket, tenant: 'Tenant id', refill_seconds: 'Time in which an empty bucket fills', held_until: 'When the last hold of the tenant ends' },
+    {
+      ...bucket,
+      tenant: 'Tenant id',
+      refill_seconds: 'Time in which an empty bucket fills',
+      held_until: 'When the last hold of the tenant ends',
+    },
   ],
   group_limit: [
     'Counters for globalConcurrency and rateLimit',

@@ -47,11 +47,14 @@ export class Budget {
   ): { readonly limit: 'hold' | 'rateLimit' | 'globalConcurrency'; readonly waitMs: number } | undefined {
     if (this.#heldForMs > 0) return { limit: 'hold', waitMs: Math.ceil(this.#heldForMs) }
     const reserved = standing === 'inTurn' ? this.#reserved : { slots: 0, tokens: 0 }
-    if (!lent.slot && this.#slots - reserved.slots < 1) return { limit: 'globalConcurrency', waitMs: Infinity }
+    if (!lent.slot && this.#slots - reserved.slots < 1)
+      return { limit: 'globalConcurrency', waitMs: Infinity }
     const { rateLimit } = this.#limit
     if (rateLimit === undefined) return undefined
     const perMs = rateLimit.max / rateLimit.perMs
-    const needed = { promised: leastTokens, standIn: 1, inTurn: Math.max(leastTokens, 1 - earlyMs * perMs) }[standing]
+    const needed = { promised: leastTokens, standIn: 1, inTurn: Math.max(leastTokens, 1 - earlyMs * perMs) }[
+      standing
+    ]
     const lacking = needed - (this.#tokens - reserved.tokens + Number(lent.token))
     return lacking > tolerance ? { limit: 'rateLimit', waitMs: Math.ceil(lacking / perMs) } : undefined
   }
@@ -59,7 +62,11 @@ export class Budget {
   /** Takes the slot and the tokens of a step, and returns what the store has to check and charge for it. */
   spend(cost: number, lent: Lent): Charge {
     const { concurrency, rateLimit } = this.#limit
-    const charge = { concurrency: lent.slot ? undefined : concurrency, rateLimit, paidTokens: Number(lent.token) }
+    const charge = {
+      concurrency: lent.slot ? undefined : concurrency,
+      rateLimit,
+      paidTokens: Number(lent.token),
+    }
     if (!lent.slot) this.#slots -= 1
     this.#tokens -= unpaidTokens(cost, charge)
     return charge

@@ -206,7 +206,10 @@ export class Gate implements StepGate {
   }
 
   /** Resumes the chosen steps that wait here, and calls the tickets of the others that are not asking. */
-  async #callAbsent({ version }: TicketLine, chosen: readonly Chosen<Guest>[]): Promise<'called' | 'outdated' | undefined> {
+  async #callAbsent(
+    { version }: TicketLine,
+    chosen: readonly Chosen<Guest>[],
+  ): Promise<'called' | 'outdated' | undefined> {
     const { store, group, control } = this.#parts
     const absent = chosen.flatMap(({ contender }) => {
       const { visitor: guest } = contender
@@ -218,13 +221,18 @@ export class Gate implements StepGate {
       return []
     })
     if (absent.length === 0) return undefined
-    if (!(await store.call(group, absent, { version, reserveMs: reservationMsOf(control.limits) }))) return 'outdated'
+    if (!(await store.call(group, absent, { version, reserveMs: reservationMsOf(control.limits) })))
+      return 'outdated'
     this.calls += absent.length
     return 'called'
   }
 
   /** Starts the chosen steps of one job, and stores the tickets that its other asking steps lack. It never rejects. */
-  async #answer(guests: readonly Guest[], line: TicketLine, chosen: readonly Chosen<Guest>[]): Promise<'outdated' | undefined> {
+  async #answer(
+    guests: readonly Guest[],
+    line: TicketLine,
+    chosen: readonly Chosen<Guest>[],
+  ): Promise<'outdated' | undefined> {
     const { store, group } = this.#parts
     const starts = chosen.filter(({ contender }) => contender.visitor && guests.includes(contender.visitor))
     const starting = new Set(starts.map(({ contender }) => contender.visitor))
@@ -232,12 +240,21 @@ export class Gate implements StepGate {
     const unstored = guests.filter(
       (guest) => !starting.has(guest) && !uncalled.has(idOfAsk(guest.ask)) && !isAdmittedByLease(guest.ask),
     )
-    const termsOf = ({ step, key, cost, position }: Omit<Ask, 'lease' | 'loan'>) => ({ step, key, cost, position })
+    const termsOf = ({ step, key, cost, position }: Omit<Ask, 'lease' | 'loan'>) => ({
+      step,
+      key,
+      cost,
+      position,
+    })
     const requests = [
       ...starts.map(({ contender, start }) => ({ ...termsOf(contender), start })),
       ...unstored.map(({ ask }) => termsOf(ask)),
     ]
-    const [{ ask: { lease, loan } }] = guests as [Guest]
+    const [
+      {
+        ask: { lease, loan },
+      },
+    ] = guests as [Guest]
     const borrower = starts.findIndex(({ lent }) => lent.slot)
     if (loan !== undefined && borrower >= 0) loan.hasSlot = loan.hasToken = false
     try {
@@ -246,7 +263,8 @@ export class Gate implements StepGate {
       for (const [index, { contender, start, lent }] of starts.entries()) {
         const { visitor: guest } = contender
         const isStored = (start.group.concurrency ?? start.key.concurrency) !== undefined
-        if (started?.[index] === true) guest?.answer?.resolve(this.#slotsOf(guest.ask, { isLent: lent.slot, isStored }))
+        if (started?.[index] === true)
+          guest?.answer?.resolve(this.#slotsOf(guest.ask, { isLent: lent.slot, isStored }))
       }
       // This has no effect on the steps that have started.
       for (const { answer } of guests) answer?.resolve(started === undefined ? 'leaseLost' : 'refused')
@@ -257,7 +275,10 @@ export class Gate implements StepGate {
     }
   }
 
-  #slotsOf({ lease, step, loan }: Ask, { isLent, isStored }: Record<'isLent' | 'isStored', boolean>): AsyncDisposable {
+  #slotsOf(
+    { lease, step, loan }: Ask,
+    { isLent, isStored }: Record<'isLent' | 'isStored', boolean>,
+  ): AsyncDisposable {
     return {
       [Symbol.asyncDispose]: async () => {
         // If this fails, the slot is free at the end of the run.
@@ -276,7 +297,11 @@ export class Gate implements StepGate {
     const { chosen, limitedBy, hasLimitedTenants, hasRoom } = turns
     const isCut = Object.keys(line.cutAt).length > 0
     const uncalled = line.tickets.filter(({ reservedForMs }) => reservedForMs === undefined)
-    const hasUnread = isCut || Map.groupBy(uncalled, ({ key }) => key).values().some(({ length }) => length >= maxPerKey)
+    const hasUnread =
+      isCut ||
+      Map.groupBy(uncalled, ({ key }) => key)
+        .values()
+        .some(({ length }) => length >= maxPerKey)
     const isRefused = limitedBy !== undefined || hasLimitedTenants === true
     this.hasBacklog = isRefused || hasUnread || isOutdated || control.isPaused
     this.obstacle = { ...(limitedBy && { limitedBy }), ...(hasLimitedTenants && { hasLimitedTenants }) }

@@ -26,19 +26,24 @@ export function createHold<TTransaction>(
     if (kind === 'holdGroup' ? !isLimited(group) : key === '' || !has(group, 'tenantLimits'))
       return refused(result, refusals[kind])
     const forMs = Math.min(failureOfResult(result)?.retryAfterMs ?? defaultHoldMs, longestHoldMs)
-    await storage.inbox.limits.hold(group, kind === 'holdKey' ? key : undefined, forMs).catch((error: unknown) => {
-      const count = throttle(group)
-      if (count > 0)
-        isolateLogger(options.logger).warn('a hold could not be stored, so only one message waits', {
-          group,
-          count,
-          ...errorFields(error),
-        })
-    })
+    await storage.inbox.limits
+      .hold(group, kind === 'holdKey' ? key : undefined, forMs)
+      .catch((error: unknown) => {
+        const count = throttle(group)
+        if (count > 0)
+          isolateLogger(options.logger).warn('a hold could not be stored, so only one message waits', {
+            group,
+            count,
+            ...errorFields(error),
+          })
+      })
     return { ...result, holdGroup: false, holdKey: false }
   }
 }
 
 function refused({ afterMs }: RetryResult, reason: string): RetryResult {
-  return Object.assign(retry({ code: 'HOLD_WITHOUT_RATE_LIMIT', ...(afterMs !== undefined && { afterMs }) }), { reason })
+  return Object.assign(
+    retry({ code: 'HOLD_WITHOUT_RATE_LIMIT', ...(afterMs !== undefined && { afterMs }) }),
+    { reason },
+  )
 }

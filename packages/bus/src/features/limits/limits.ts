@@ -1,8 +1,19 @@
 /* Connects the limits of groups with steps and holds. `gate.ts` admits the steps. */
 import { noTelemetry } from '@litebus/core'
-import { createLogThrottle, errorFields, isolateTelemetry, withTimeoutOr, type StepLimitReport } from '@litebus/core/adapter'
+import {
+  createLogThrottle,
+  errorFields,
+  isolateTelemetry,
+  withTimeoutOr,
+  type StepLimitReport,
+} from '@litebus/core/adapter'
 import { hasAnyLimit, isolateLogger } from '@litebus/core/internal'
-import { createBacklogGauge, createOperatorControl, type LimitedProcessor, type OperatorControl } from '@litebus/processing/internal'
+import {
+  createBacklogGauge,
+  createOperatorControl,
+  type LimitedProcessor,
+  type OperatorControl,
+} from '@litebus/processing/internal'
 import type { Feature } from '../../background/feature.ts'
 import { tickMs, type Task } from '../../background/tasks.ts'
 import type { WorkerOptions } from '../../plan/bus-options.ts'
@@ -20,10 +31,16 @@ export interface Limits<TTransaction> extends GroupLimits, Feature<TTransaction>
   calls(): number
 }
 
-type Configured = Pick<WorkerOptions<never>, 'globalConcurrency' | 'rateLimit' | 'tenantLimits' | 'fairTenants'>
+type Configured = Pick<
+  WorkerOptions<never>,
+  'globalConcurrency' | 'rateLimit' | 'tenantLimits' | 'fairTenants'
+>
 
 /** Creates the limits of one store. With `isManual`, as in a test bus, waiting steps are admitted only by `pass` and by other steps. */
-export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual: boolean): Limits<TTransaction> {
+export function createLimits<TTransaction>(
+  plan: BusPlan<TTransaction>,
+  isManual: boolean,
+): Limits<TTransaction> {
   const { options, storage, groups } = plan
   const { clock } = options
   const logger = isolateLogger(options.logger)
@@ -34,10 +51,16 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
       .filter(([, { stepsOnly }]) => stepsOnly === true)
       .map(([label, group]) => [storedNameOf(label), { ...group, fairTenants: group.fairTenants ?? true }]),
   )
-  const configured = new Map<string, Configured>([...ofSteps, ...groups.map(({ name, options }) => [name, options] as const)])
-  const hasWorkflows = !options.sendOnly && groups.some(({ handlers }) => handlers.some((one) => one.acceptsSteps))
+  const configured = new Map<string, Configured>([
+    ...ofSteps,
+    ...groups.map(({ name, options }) => [name, options] as const),
+  ])
+  const hasWorkflows =
+    !options.sendOnly && groups.some(({ handlers }) => handlers.some((one) => one.acceptsSteps))
   /** The groups in which other instances may have left tickets. */
-  const polled = hasWorkflows ? [...configured].flatMap(([group, limits]) => (hasAnyLimit(limits) ? group : [])) : []
+  const polled = hasWorkflows
+    ? [...configured].flatMap(([group, limits]) => (hasAnyLimit(limits) ? group : []))
+    : []
   const processors = new Map<string, LimitedProcessor & { readonly turns: MessageTurns }>()
   /** The pauses and limits of the groups that have no processor to follow them. */
   const controls = new Map<string, OperatorControl>()
@@ -50,7 +73,10 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
     controls.getOrInsertComputed(group, () => {
       const { control } = storage.given
       const settings = { ...configured.get(group), concurrency: 0, control, group, clock, logger }
-      return createOperatorControl({ ...settings, name: `steps-${group}`, store: storage.inbox }, () => undefined)
+      return createOperatorControl(
+        { ...settings, name: `steps-${group}`, store: storage.inbox },
+        () => undefined,
+      )
     })
   const gateOf = (group: string): Gate =>
     gates.getOrInsertComputed(group, () => {
@@ -62,11 +88,19 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
         messages: processors.get(group)?.turns,
         onError(error) {
           const count = throttle(group)
-          if (count > 0) logger.debug('the steps of a group could not be admitted', { group, count, ...errorFields(error) })
+          if (count > 0)
+            logger.debug('the steps of a group could not be admitted', {
+              group,
+              count,
+              ...errorFields(error),
+            })
         },
       })
     })
-  const limitsOf = (group: string) => [configured.get(group) ?? {}, processors.get(group)?.control.limits ?? {}]
+  const limitsOf = (group: string) => [
+    configured.get(group) ?? {},
+    processors.get(group)?.control.limits ?? {},
+  ]
   const has: GroupLimits['has'] = (group, limit) => limitsOf(group).some((one) => one[limit] !== undefined)
 
   async function pass(): Promise<number> {
@@ -82,7 +116,8 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
     skipsDrain: true,
     async run() {
       await pass()
-      for (const [group, { obstacle }] of gates) if (ofSteps.has(group)) gaugeOf(group).leased({ ...obstacle, more: false })
+      for (const [group, { obstacle }] of gates)
+        if (ofSteps.has(group)) gaugeOf(group).leased({ ...obstacle, more: false })
     },
   }
   const gaugeOf = (group: string) =>
@@ -96,7 +131,14 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
   const reportOf = (group: string): StepLimitReport => {
     const { limits, override, configuredLimits } = controlOf(group).report()
     const { limitedBy, hasLimitedTenants } = gates.get(group)?.obstacle ?? {}
-    return { group, limits, override, configuredLimits, waitsFor: limitedBy ?? (hasLimitedTenants ? 'tenantLimits' : undefined) }
+    return {
+      isPaused: controlOf(group).isPaused,
+      group,
+      limits,
+      override,
+      configuredLimits,
+      waitsFor: limitedBy ?? (hasLimitedTenants ? 'tenantLimits' : undefined),
+    }
   }
 
   return {
@@ -113,7 +155,8 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
         const turns = new MessageTurns(processor, clock)
         processors.set(group, { ...processor, turns })
         return {
-          beforeLease: () => (gates.get(group)?.hasBacklog === true && !turns.isDue ? gateOf(group).passQuietly() : undefined),
+          beforeLease: () =>
+            gates.get(group)?.hasBacklog === true && !turns.isDue ? gateOf(group).passQuietly() : undefined,
           leased: turns.leased.bind(turns),
         }
       },
@@ -125,6 +168,8 @@ export function createLimits<TTransaction>(plan: BusPlan<TTransaction>, isManual
       await withTimeoutOr(closed, { clock, limitMs: Math.min(1000, budgetMs / 6) }, [])
     },
     describe: () =>
-      ofSteps.size === 0 ? {} : { stepGroups: [...ofSteps.keys()], stepLimits: [...ofSteps.keys()].map(reportOf) },
+      ofSteps.size === 0
+        ? {}
+        : { stepGroups: [...ofSteps.keys()], stepLimits: [...ofSteps.keys()].map(reportOf) },
   }
 }

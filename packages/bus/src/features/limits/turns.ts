@@ -5,13 +5,23 @@
  * a key the oldest job goes first, so that workflows finish one after another instead of all at the end.
  */
 import type { Priority } from '@litebus/core'
-import type { LeaseBatch, ProcessorLimits, Ticket, TicketId, TicketLine, TicketRequest } from '@litebus/core/adapter'
+import type {
+  LeaseBatch,
+  ProcessorLimits,
+  Ticket,
+  TicketId,
+  TicketLine,
+  TicketRequest,
+} from '@litebus/core/adapter'
 import { inTurnAfter, limitOfTenant } from '@litebus/core/internal'
 import type { Ask, Loan } from '../step-gate.ts'
 import { Budget, type Lent, type Standing } from './budget.ts'
 
 /** A called job is late if its reservation has been over for this long. After `forgottenMs`, its call no longer matters. */
-export const lateness: { readonly lateMs: number; readonly forgottenMs: number } = { lateMs: 1000, forgottenMs: 5000 }
+export const lateness: { readonly lateMs: number; readonly forgottenMs: number } = {
+  lateMs: 1000,
+  forgottenMs: 5000,
+}
 
 /** A step whose run is alive in this process. */
 export interface Visitor {
@@ -67,7 +77,10 @@ export function chooseTurns<TVisitor extends Visitor>(
   visitors: readonly TVisitor[],
   { limits, order, earlyMs, ...terms }: TurnTerms,
 ): Turns<TVisitor> {
-  const group = new Budget({ concurrency: limits.globalConcurrency, rateLimit: limits.rateLimit }, line.counter)
+  const group = new Budget(
+    { concurrency: limits.globalConcurrency, rateLimit: limits.rateLimit },
+    line.counter,
+  )
   const keys = new Map<string, Budget>()
   const budgetOf = (key: string): Budget =>
     keys.getOrInsertComputed(
@@ -94,7 +107,11 @@ export function chooseTurns<TVisitor extends Visitor>(
       return false
     }
     if (loan !== undefined) loan.hasSlot = loan.hasToken = false
-    chosen.push({ contender, lent, start: { group: group.spend(cost, lent), key: budgetOf(key).spend(cost, lentToKey) } })
+    chosen.push({
+      contender,
+      lent,
+      start: { group: group.spend(cost, lent), key: budgetOf(key).spend(cost, lentToKey) },
+    })
     return true
   }
 
@@ -139,7 +156,10 @@ export function chooseTurns<TVisitor extends Visitor>(
 }
 
 /** Joins the visitors to their tickets, and sorts all by age. */
-function contendersOf<TVisitor extends Visitor>({ tickets }: TicketLine, visitors: readonly TVisitor[]): Contender<TVisitor>[] {
+function contendersOf<TVisitor extends Visitor>(
+  { tickets }: TicketLine,
+  visitors: readonly TVisitor[],
+): Contender<TVisitor>[] {
   const all = new Map<string, Contender<TVisitor>>(tickets.map((ticket) => [idOf(ticket), ticket]))
   for (const visitor of visitors) {
     const { lease, step, key, cost, position, priority } = visitor.ask
@@ -160,6 +180,11 @@ function isPromised({ visitor, reservedForMs }: Contender<Visitor>): boolean {
 function hasLateJobs({ tickets }: TicketLine, present: ReadonlySet<string>): boolean {
   return tickets.some((ticket) => {
     const lapsedMs = -(ticket.reservedForMs ?? 0)
-    return !ticket.isOwn && lapsedMs > lateness.lateMs && lapsedMs < lateness.forgottenMs && !present.has(idOf(ticket))
+    return (
+      !ticket.isOwn &&
+      lapsedMs > lateness.lateMs &&
+      lapsedMs < lateness.forgottenMs &&
+      !present.has(idOf(ticket))
+    )
   })
 }

@@ -47,7 +47,11 @@ export const limitCases: readonly BusCase[] = [
       await append(inbox, 2, { group })
       await inbox.limits.hold(group, undefined, hourMs)
       await inbox.limits.hold(group, undefined, 1)
-      for (const limits of [{ rateLimit: { max: 1e6, perMs: 1 } }, { globalConcurrency: 5 }, { tenantLimits: { concurrency: 5 } }]) {
+      for (const limits of [
+        { rateLimit: { max: 1e6, perMs: 1 } },
+        { globalConcurrency: 5 },
+        { tenantLimits: { concurrency: 5 } },
+      ]) {
         const { envelopes, limitedBy, nextDueInMs = 0 } = await inbox.lease(aRequest({ group, ...limits }))
         deepStrictEqual([envelopes, limitedBy, Math.round(nextDueInMs / hourMs)], [[], 'hold', 1])
       }
@@ -65,11 +69,19 @@ export const limitCases: readonly BusCase[] = [
       for (const tenantId of ['held', 'free']) await append(inbox, 1, { group, tenantId })
       await inbox.limits.hold(group, 'held', hourMs)
       const leased = await leaseAll(inbox, { group, tenantLimits: { concurrency: 5 } })
-      deepStrictEqual(leased.map(({ message }) => message.tenantId), ['free'])
+      deepStrictEqual(
+        leased.map(({ message }) => message.tenantId),
+        ['free'],
+      )
       const requests = ['held', 'free'].map((key) => starting(key, {}, {}, key))
       deepStrictEqual(await inbox.limits.take(await aJob(inbox), group, requests), [false, true])
-      const holds = await Promise.all(['held', 'free', undefined].map((key) => inbox.limits.holdOf(group, key)))
-      deepStrictEqual(holds.map((hold) => hold?.key), ['held', undefined, undefined])
+      const holds = await Promise.all(
+        ['held', 'free', undefined].map((key) => inbox.limits.holdOf(group, key)),
+      )
+      deepStrictEqual(
+        holds.map((hold) => hold?.key),
+        ['held', undefined, undefined],
+      )
       await inbox.limits.endHolds(group)
       deepStrictEqual(await inbox.limits.holdOf(group, 'held'), undefined)
     },
@@ -96,18 +108,26 @@ export const limitCases: readonly BusCase[] = [
       const costly = { ...starting('a', { rateLimit: { max: 1000, perMs: hourMs } }), cost: 1000 }
       await inbox.limits.take(await aJob(inbox), group, [costly])
       await append(inbox, 1, { group })
-      const { nextDueInMs = 0 } = await inbox.lease(aRequest({ group, rateLimit: { max: 10, perMs: hourMs } }))
+      const { nextDueInMs = 0 } = await inbox.lease(
+        aRequest({ group, rateLimit: { max: 10, perMs: hourMs } }),
+      )
       deepStrictEqual(Math.round(nextDueInMs / hourMs), 1)
     },
   },
   {
     concern,
-    title: 'steps and leases share the slots, and a step has its slot until it is dropped or its job is released',
+    title:
+      'steps and leases share the slots, and a step has its slot until it is dropped or its job is released',
     async run({ storage: { inbox } }) {
       const job = await aJob(inbox)
       await append(inbox, 2, { group, tenantId: 'acme' })
       const one = { concurrency: 1 }
-      const take = (...steps: string[]) => inbox.limits.take(job, group, steps.map((step) => starting(step, one, one, 'acme')))
+      const take = (...steps: string[]) =>
+        inbox.limits.take(
+          job,
+          group,
+          steps.map((step) => starting(step, one, one, 'acme')),
+        )
       deepStrictEqual(await take('a', 'b'), [true, false])
       deepStrictEqual(await leaseAll(inbox, { group, globalConcurrency: 1 }), [])
       deepStrictEqual(await leaseAll(inbox, { group, tenantLimits: one }), [])
@@ -127,9 +147,12 @@ export const limitCases: readonly BusCase[] = [
       const { inbox } = fixture.storage
       const { inbox: other } = await fixture.another()
       const jobs = []
-      for (const store of [inbox, other, inbox, other, inbox, other]) jobs.push({ store, lease: await aJob(inbox) })
+      for (const store of [inbox, other, inbox, other, inbox, other])
+        jobs.push({ store, lease: await aJob(inbox) })
       const request = starting('a', { concurrency: 2 })
-      const started = await Promise.all(jobs.map(({ store, lease }) => store.limits.take(lease, group, [request])))
+      const started = await Promise.all(
+        jobs.map(({ store, lease }) => store.limits.take(lease, group, [request])),
+      )
       deepStrictEqual(started.flat().filter(Boolean).length, 2)
     },
   },
@@ -137,10 +160,23 @@ export const limitCases: readonly BusCase[] = [
     concern,
     title: 'a read returns the oldest tickets of the next keys, and those that it names',
     async run({ storage: { inbox } }) {
-      const [old, young, urgent] = [await aJob(inbox), await aJob(inbox), await aJob(inbox, { priority: 'high' })]
+      const [old, young, urgent] = [
+        await aJob(inbox),
+        await aJob(inbox),
+        await aJob(inbox, { priority: 'high' }),
+      ]
       const many = Array.from({ length: 100 }, (_, n) => waiting(`c young ${String(n)}`, 'c', n))
-      await inbox.limits.take(young, group, [...many, waiting('a young', 'a'), waiting('b young', 'b'), waiting('none')])
-      await inbox.limits.take(old, group, [waiting('c second', 'c', 1), waiting('c first', 'c'), waiting('é old', 'é')])
+      await inbox.limits.take(young, group, [
+        ...many,
+        waiting('a young', 'a'),
+        waiting('b young', 'b'),
+        waiting('none'),
+      ])
+      await inbox.limits.take(old, group, [
+        waiting('c second', 'c', 1),
+        waiting('c first', 'c'),
+        waiting('é old', 'é'),
+      ])
       await inbox.limits.take(urgent, group, [waiting('urgent', 'b')])
       const query = { after: { high: '', normal: 'b', low: '' }, maxKeys: 3, maxPerKey: 1 }
       deepStrictEqual(await stepsIn(inbox, query), ['c first', 'none', 'urgent', 'é old'])
@@ -149,7 +185,10 @@ export const limitCases: readonly BusCase[] = [
       deepStrictEqual(named, ['b young', 'c first', 'c second', 'none', 'urgent', 'é old'])
       deepStrictEqual((await read(inbox)).cutAt, {})
       deepStrictEqual(await inbox.limits.ticketOf(old.id, 'é old'), { group, key: 'é' })
-      deepStrictEqual([await inbox.limits.countTickets(group, 1000), await inbox.limits.countTickets(group, 5)], [107, 5])
+      deepStrictEqual(
+        [await inbox.limits.countTickets(group, 1000), await inbox.limits.countTickets(group, 5)],
+        [107, 5],
+      )
     },
   },
   {
@@ -162,9 +201,15 @@ export const limitCases: readonly BusCase[] = [
       const terms = { version: (await read(inbox)).version, reserveMs: hourMs }
       const call = ({ sequence }: Lease) => inbox.limits.call(group, [{ sequence, step: 'a' }], terms)
       deepStrictEqual([await call(called), await call(left)], [true, false])
-      deepStrictEqual((await leaseAll(inbox, {})).map(({ lease }) => lease.id), [called.id])
+      deepStrictEqual(
+        (await leaseAll(inbox, {})).map(({ lease }) => lease.id),
+        [called.id],
+      )
       const { tickets } = await read(inbox)
-      deepStrictEqual(tickets.filter((one) => (one.reservedForMs ?? 0) > 0).map((one) => one.sequence), [called.sequence])
+      deepStrictEqual(
+        tickets.filter((one) => (one.reservedForMs ?? 0) > 0).map((one) => one.sequence),
+        [called.sequence],
+      )
       await append(inbox, 3, { group })
       deepStrictEqual((await leaseAll(inbox, { group, globalConcurrency: 2 })).length, 1)
     },
@@ -174,7 +219,8 @@ export const limitCases: readonly BusCase[] = [
     title: 'no ticket outlives its job',
     async run({ storage: { inbox } }) {
       const [done, dead, purged] = [await aJob(inbox), await aJob(inbox), await aJob(inbox)]
-      for (const job of [done, dead, purged]) await inbox.limits.take(job, group, [waiting('a'), waiting('b')])
+      for (const job of [done, dead, purged])
+        await inbox.limits.take(job, group, [waiting('a'), waiting('b')])
       await inbox.settle([
         { kind: 'succeeded', lease: done },
         { kind: 'deadLettered', lease: dead, category: 'UNKNOWN', code: 'FAILED' },

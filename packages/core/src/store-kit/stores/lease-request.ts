@@ -100,7 +100,9 @@ const tenantLimitsShape: OptionShape<TenantLimits> = {
   overrides: optional.checked(optional.any(undefined), (checks, name, given: unknown) => {
     if (typeof given === 'function') return
     if (typeof given !== 'object' || given === null) {
-      checks.faults.push(`expected ${name} to be an object or a function, found ${given === null ? 'null' : typeof given}`)
+      checks.faults.push(
+        `expected ${name} to be an object or a function, found ${given === null ? 'null' : typeof given}`,
+      )
       return
     }
     const entries: [string, unknown][] = Object.entries(given)
@@ -257,7 +259,13 @@ export function limitedBatch(
   mayBeDue: boolean,
 ): LeaseBatch {
   if (heldForMs > 0)
-    return { envelopes: [], parked: 0, more: false, ...(mayBeDue && { limitedBy: 'hold' }), nextDueInMs: Math.ceil(heldForMs) }
+    return {
+      envelopes: [],
+      parked: 0,
+      more: false,
+      ...(mayBeDue && { limitedBy: 'hold' }),
+      nextDueInMs: Math.ceil(heldForMs),
+    }
   const lacksToken = rateLimit !== undefined && tokens < 1
   return {
     envelopes: [],
@@ -275,7 +283,9 @@ export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): 
   const own =
     typeof overrides === 'function'
       ? (overrides(tenantId) as TenantLimit | undefined)
-      : Object.hasOwn(overrides, tenantId) ? overrides[tenantId] : undefined
+      : Object.hasOwn(overrides, tenantId)
+        ? overrides[tenantId]
+        : undefined
   const { concurrency = limits.concurrency, rateLimit = limits.rateLimit } = own ?? {}
   return (concurrency ?? rateLimit) === undefined ? undefined : { concurrency, rateLimit }
 }

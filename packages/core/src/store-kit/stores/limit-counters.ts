@@ -21,7 +21,10 @@ export function tokensOf(
   rate: RateLimit | undefined,
 ): number {
   if (rate === undefined) return Infinity
-  return Math.min(burstOf(rate), Math.max(tokens, -rate.max) + (Math.abs(chargedAgoMs) * rate.max) / rate.perMs)
+  return Math.min(
+    burstOf(rate),
+    Math.max(tokens, -rate.max) + (Math.abs(chargedAgoMs) * rate.max) / rate.perMs,
+  )
 }
 
 /** Whether a counter lets a step start, by the rule of `LimitStore.take`. */

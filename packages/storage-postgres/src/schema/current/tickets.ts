@@ -83,7 +83,10 @@ end $litebus$`
  */
 function takeTickets(names: Names): string {
   const { ticket, groupLimit, inbox } = names
-  const judge = (charge: string, key?: string): string => `select p_concurrency is not null as has_slot, p_rate, p_burst,
+  const judge = (
+    charge: string,
+    key?: string,
+  ): string => `select p_concurrency is not null as has_slot, p_rate, p_burst,
         ${tokens} - greatest(0, r.cost - c.paid) as tokens_left,
         ${heldForMs} = 0 and (t.slots < p_concurrency) is not false and (${tokens} + c.paid >= ${String(leastTokens)}) is not false as allows
       from (select ${limitColumns(charge)}, (${charge} ->> 4)::double precision as paid) c, (${counter(names, key)}) t`

@@ -40,8 +40,7 @@ export async function recordingCurrentStep<TTransaction>(
   )
   timer.cancel()
   if (end === 'failed' && !run.isInterrupted) await write(failureAt(run.failedStep, rules))
-  else if (end === 'postponed')
-    await write(lastWait(run.waitingSteps, { log, limits }))
+  else if (end === 'postponed') await write(lastWait(run.waitingSteps, { log, limits }))
   return outcome
 }
 
