@@ -14,6 +14,11 @@ const steps: readonly UpgradeStep[] = [
     error: 'expected missed for schedule',
     apply: (code) => code.replaceAll(/cron: '[^']*'/gu, "$&, missed: 'once'"),
   },
+  {
+    appliesTo: (code) => code.includes('rateLimitOf'),
+    error: 'write limitsOf',
+    apply: (code) => code.replaceAll('rateLimitOf', 'limitsOf'),
+  },
 ]
 
 /** The error of an unchanged program, if it needs a step. */

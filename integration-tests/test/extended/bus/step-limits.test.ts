@@ -5,7 +5,7 @@ import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, postpone, silentLogger } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
-import { until } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 type Options = Omit<BusOptions<unknown>, 'storage'>
@@ -421,6 +421,33 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
     await bus.sendBatch(summarize, entries(3, 2))
     await bus.drain(60_000)
     expect(calls).toBe(6)
+  })
+
+  it.each(['step', 'handler'])('name the hold of a %s and its end, report no stall, and end it with resume', async (holder) => {
+    await using data = await testStorage(kind)
+    let calls = 0
+    const call = () => (++calls === 1 ? postpone({ afterMs: 600_000, holdGroup: true }) : undefined)
+    await using bus = createBus({
+      storage: data.open(),
+      logger: silentLogger,
+      groups: { ai: { globalConcurrency: 5, stepsOnly: holder === 'step' } },
+      handlers: [holder === 'step' ? paging(call, { limitsOf: 'ai' }) : defineHandler({ contract: summarize, group: 'ai', handle: call })],
+    })
+    await bus.start()
+    const operations = createOperations({ storage: bus.storage })
+    const group = async () => (await operations.groups('inbox')).find((one) => one.group === 'ai')
+    await bus.send(summarize, 1)
+    await until(async () => (await group())?.heldUntil !== undefined)
+    const { id } = await bus.send(summarize, 1)
+    const held = await group()
+    expect(held).toMatchObject({ instances: 1, waitsFor: 'hold', limits: { globalConcurrency: 5 } })
+    await eventually(async () => {
+      const { reason } = (await operations.message('inbox', id)) ?? {}
+      expect(reason?.text).toContain(`The group ai is held until ${String(held?.heldUntil?.toISOString())}`)
+      expect(reason?.remedy).toBeUndefined()
+    })
+    await operations.resume({ group: 'ai', actor: 'ann', reason: 'the provider is back' })
+    await until(() => calls === 2)
   })
 
   it("stop during an operator's pause, and follow a raised limit although they already wait", async () => {
