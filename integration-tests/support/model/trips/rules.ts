@@ -99,7 +99,9 @@ function* stepSlots({ trips: { calls, limitChanges }, isCalm }: Journal) {
 /** No step starts during the hold of its group or key, whatever happens to the limits. A step may start while the hold is being stored. */
 function* stepHolds({ trips: { calls, holds }, isCalm, isInstant }: Journal) {
   for (const { service, key, fromMs } of isCalm ? holds : [])
-    for (const call of calls.filter((one) => one.service === service && one.fromMs > fromMs + (isInstant ? 0 : 1000)))
+    for (const call of calls.filter(
+      (one) => one.service === service && one.fromMs > fromMs + (isInstant ? 0 : 1000),
+    ))
       yield (
         call.key === (key ?? call.key) &&
         call.fromMs < fromMs + holdMs &&

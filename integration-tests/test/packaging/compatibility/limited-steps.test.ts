@@ -6,7 +6,10 @@ import { createExampleProject } from '../../../support/readmes/example-project.t
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
-const program = await readFile(new URL('../../../fixtures/released-programs/limited-steps.ts', import.meta.url), 'utf8')
+const program = await readFile(
+  new URL('../../../fixtures/released-programs/limited-steps.ts', import.meta.url),
+  'utf8',
+)
 
 test.each(['postgres', 'mysql'] as const)(
   'on %s, steps that wait in a held group go on after an upgrade and after a rollback, but not before the end of the hold',
@@ -17,7 +20,10 @@ test.each(['postgres', 'mysql'] as const)(
     await released.add({ name: 'service', code: forPreviousRelease(code) })
     await current.add({ name: 'service', code: upgraded(code) })
 
-    for (const [first, second] of [[released, current], [current, released]] as const) {
+    for (const [first, second] of [
+      [released, current],
+      [current, released],
+    ] as const) {
       await using database = await servers[storage].createDatabase()
       await first.run('service', { DATABASE_URL: database.url })
       const output = await second.run('service', { DATABASE_URL: database.url, CONTINUES: '1' })

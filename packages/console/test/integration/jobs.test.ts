@@ -24,7 +24,7 @@ it('the message page shows progress, output and result only with the permission 
     const { id } = await bus.deliver(contract, heading)
     const page = `?page=message&axis=inbox&id=${id}`
     expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
-    expect(await operator.text(page)).toMatch(/Output \[\s*\S*secret/u)
+    expect(await operator.text(page)).toMatch(/Output secret/u)
     expect(await viewer.html(page)).not.toContain('secret')
     await jobOf(bus, contract, id).cancel()
     expect(await viewer.text(page)).toContain(heading === 'Result' ? 'report Succeeded' : 'report Cancelled')
