@@ -22,6 +22,7 @@ export function copyOf(message: StoredMessage, orderingKey: string): NewMessage 
     message
   return definedOptions<NewMessage>({
     ...{ contractName, contractVersion, body, group, lineage, tenantId, priority, trace, headers },
+    limitKey: message.limitKey,
     id: uuidV7(),
     idIsNew: true,
     // What its step sends must not depend on whether the message came early.

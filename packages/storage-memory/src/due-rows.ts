@@ -1,7 +1,7 @@
 import { DueHeap } from './due-heap.ts'
-import { priorityOf, tenantOf, type Row } from './row.ts'
+import { priorityOf, tenantOf, turnOf, type Row } from './row.ts'
 
-/** Waiting rows by due time, in one heap per priority, tenant and contract, so that a lease skips the backlog of others. */
+/** Waiting rows by due time, in one heap per priority, tenant, limit key and contract, so that a lease skips the backlog of others. */
 export class DueRows {
   readonly #heaps = new Map<string, DueHeap>()
 
@@ -38,5 +38,5 @@ export class DueRows {
 }
 
 function keyOf(row: Row): string {
-  return `${priorityOf(row)}\0${tenantOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
+  return `${priorityOf(row)}\0${tenantOf(row)}\0${turnOf(row)}\0${row.message.contractName}\0${String(row.message.contractVersion)}`
 }

@@ -23,7 +23,7 @@ import { recordFailure, type AxisState } from './axis-state.ts'
 import { DueHeap } from './due-heap.ts'
 import type { GroupQueue } from './group-queue.ts'
 import type { Lane } from './lane.ts'
-import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, priorityOf, tenantOf, type Row } from './row.ts'
+import { dueAtOf, isDue, isExhausted, isHeld, isSuspect, priorityOf, turnOf, type Row } from './row.ts'
 import { leasedLike, wait } from './settle.ts'
 
 interface Pass {
@@ -178,9 +178,9 @@ function placeNext(pass: Pass, first: Row, next: Row): void {
 function* runsByPriority(pass: Pass, suspect: Row | undefined): Generator<Row[]> {
   const { queue, request } = pass
   // Other rows of its tenant would take every token from a suspect.
-  const reserved = request.tenantLimits && suspect && tenantOf(suspect)
+  const reserved = request.tenantLimits && suspect && turnOf(suspect)
   const lines = Map.groupBy(
-    readyHeads(pass).filter((row) => tenantOf(row) !== reserved),
+    readyHeads(pass).filter((row) => turnOf(row) !== reserved),
     priorityOf,
   )
   for (const priority of queue.priorities.order(request)) {

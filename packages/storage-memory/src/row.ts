@@ -12,7 +12,7 @@ import {
   type StepRecord,
   type WorkflowTerms,
 } from '@litebus/core/adapter'
-import { type WorkflowRecord, cancelledByOperator, onCancelOf } from '@litebus/core/internal'
+import { type WorkflowRecord, cancelledByOperator, limitKeyOf, onCancelOf } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
 type RowLocation = 'queue' | 'dead' | 'done' | 'gone'
@@ -104,6 +104,11 @@ interface RowLease {
 /** Tenant of a row, the unscoped partition being the empty string. */
 export function tenantOf(row: Row): string {
   return row.message.tenantId ?? ''
+}
+
+/** What limits and turns count a row under: its `limitKey`, or else its tenant. */
+export function turnOf(row: Row): string {
+  return limitKeyOf(row.message)
 }
 
 /** The current step of a row that has not succeeded. */

@@ -1,7 +1,7 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import { limitOfTenant, nextTokenInMs } from '@litebus/core/internal'
 import { GroupLimits } from './group-limits.ts'
-import { tenantOf, type Row } from './row.ts'
+import { turnOf, type Row } from './row.ts'
 import type { Tickets } from './tickets.ts'
 
 /** The slots, tokens and holds of the tenants of one group. */
@@ -22,7 +22,7 @@ export class TenantCounters {
 
   /** The time until the tenant of a row may lease it: 0 for now, and `Infinity` if it only lacks a slot. */
   waitMs({ tenantLimits }: LeaseRequest, row: Row, now: number): number {
-    const tenant = tenantOf(row)
+    const tenant = turnOf(row)
     if (tenantLimits === undefined || tenant === '') return 0
     const limit = limitOfTenant(tenantLimits, tenant) ?? {}
     const { slots, tokens, heldForMs } = this.of(tenant).allowance(
@@ -37,8 +37,8 @@ export class TenantCounters {
 
   /** Charges a leased row. */
   charge({ tenantLimits }: LeaseRequest, row: Row, now: number): void {
-    const limit = limitOfTenant(tenantLimits, tenantOf(row))
-    if (limit !== undefined) this.of(tenantOf(row)).charge(limit, row, now)
+    const limit = limitOfTenant(tenantLimits, turnOf(row))
+    if (limit !== undefined) this.of(turnOf(row)).charge(limit, row, now)
   }
 
   endHolds(): void {

@@ -297,6 +297,40 @@ describe.each(storageKinds)('the limits of steps in %s', (kind) => {
     },
   )
 
+  it('hold only the limitKey of a handler with holdKey, however its messages are sent', async () => {
+    const calls: number[] = []
+    const handler = defineHandler({
+      contract: bill,
+      handle: (n) => (calls.push(n) === 1 ? postpone({ afterMs: 600_000, holdKey: true }) : undefined),
+    })
+    const parent = defineWorkflow({
+      contract: summarize,
+      async handle(_, { run }) {
+        await run('child', bill, 5, { limitKey: 'busy' })
+      },
+    })
+    await using bus = await open({
+      groups: { default: { tenantLimits: { concurrency: 1 } } },
+      handlers: [handler, parent],
+    })
+    const busy = { limitKey: 'busy', tenantId: 'acme' }
+    await bus.deliver(bill, 0, busy)
+    await bus.send(bill, 1, { limitKey: 'busy', tenantId: 'zenith' })
+    await bus.sendBatch(bill, [
+      { message: 2, options: { limitKey: 'busy' } },
+      { message: 10, options: { limitKey: 'quiet' } },
+    ])
+    await bus.schedule(bill, 3, { ...busy, key: 'timer', afterMs: 1000 })
+    await bus.send(bill, 4, { ...busy, uniqueKey: 'unique' })
+    await bus.send(summarize, 0)
+    await bus.send(bill, 11, { tenantId: 'acme' })
+    await bus.advance(300_000)
+    expect(calls.toSorted((a, b) => a - b)).toEqual([0, 10, 11])
+    await bus.advance(310_000)
+    expect(calls.slice(3).sort()).toEqual([0, 1, 2, 3, 4, 5])
+    expect((await bus.listJobs(bill, { tenantId: 'acme' })).items).toHaveLength(4)
+  })
+
   it('delete the ticket of a step that is aborted', async () => {
     const workflow = defineWorkflow({
       contract: summarize,

@@ -37,6 +37,7 @@ const writerOptions: ReadonlySet<string> = new Set<keyof WriteOptions>([
   'sendKey',
   'orderingKey',
   'priority',
+  'limitKey',
   'tenantId',
   'correlationId',
   'causationId',

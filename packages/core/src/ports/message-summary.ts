@@ -37,6 +37,8 @@ export interface MessageSummary {
   readonly orderingKey?: string
   /** Absent for `normal`. */
   readonly priority?: Priority
+  /** What limits count it under, if not its tenant. */
+  readonly limitKey?: string
   /** Its correlation id. */
   readonly correlationId?: string
   /** Id of the message that caused it. */

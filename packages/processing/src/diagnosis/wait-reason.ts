@@ -295,7 +295,7 @@ function readyReason(
     return {
       code: 'queued',
       detail: 'tenantLimited',
-      text: `It is due, and waits for its turn within the limit of its tenant: ${ofTenant}.`,
+      text: `It is due, and waits for its turn within the limit of its ${message.limitKey === undefined ? 'tenant' : `key ${message.limitKey}`}: ${ofTenant}.`,
     }
   // The next message of a key takes its place in the line when the previous one starts.
   const mayFollowRun =

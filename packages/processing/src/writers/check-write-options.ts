@@ -50,6 +50,7 @@ export const itemOptionNames: Names<WriteOptions> = {
   tenantId: true,
   orderingKey: true,
   priority: true,
+  limitKey: true,
   topic: true,
   correlationId: true,
   causationId: true,
@@ -68,6 +69,7 @@ const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
   'tenantId',
   'orderingKey',
   'priority',
+  'limitKey',
   'correlationId',
   'causationId',
   'trace',
@@ -147,6 +149,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
   const faults = [
     textFault('tenantId', options.tenantId),
     textFault('orderingKey', options.orderingKey),
+    textFault('limitKey', options.limitKey),
     textFault('topic', options.topic),
     textFault('correlationId', options.correlationId),
     textFault('causationId', options.causationId),

@@ -9,6 +9,7 @@ import type { Tables } from '../sql/names.ts'
 import { integer, text, type Read } from '../sql/rows.ts'
 import { joined } from '../database/selection-sql.ts'
 import { keyNamesOfAllTenants } from '../append/slots.ts'
+import { hasKeyOf } from '../sql/tenant-column.ts'
 
 /** One range of an index. It may have more rows than are wanted. */
 export interface Path {
@@ -144,6 +145,11 @@ export class Paths {
         where: `${isReady} AND ${isAmong('grp', groups, literal)} AND ${isAmong('tenant', tenants, literal)}`,
       },
       ...groups.flatMap((group) => tenants.map((tenant) => this.#notReady(group, tenant))),
+      {
+        from,
+        where: `(${isReady} OR ready_line IS NULL) AND ${isAmong('grp', groups, literal)}
+          AND (${[...tenants.map((tenant) => `(${hasKeyOf(tenant)})`), 'FALSE'].join(' OR ')})`,
+      },
     ]
   }
 

@@ -6,6 +6,7 @@ import { Line, State } from '../schema/tables.ts'
 import { binary, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, text, type Run } from '../sql/rows.ts'
+import { turnOf } from '../sql/tenant-column.ts'
 import { laneOf } from './slots.ts'
 
 /** A message whose queue row has been inserted. */
@@ -51,10 +52,10 @@ export function messageValues(
 
 /** The values for {@link insertIntoQueue}. */
 export function queueValues(message: NewMessage, writtenAt: number): string {
-  const { visibility = { afterMs: 0 }, priority = 'normal', group = defaultGroup, tenantId = '' } = message
+  const { visibility = { afterMs: 0 }, priority = 'normal', group = defaultGroup } = message
   const dueAt = 'at' in visibility ? micros(visibility.at.getTime()) : writtenAt + micros(visibility.afterMs)
   const values = [
-    ...[group, message.contractName, message.contractVersion, tenantId, message.body.byteLength],
+    ...[group, message.contractName, message.contractVersion, turnOf(message), message.body.byteLength],
     ...[Line[priority], State.waiting, Line[priority], Math.max(writtenAt, dueAt), dueAt],
   ]
   return `(${binary(message.id)}, ${binary(laneOf(message))}, ${values.map((value) => literal(value)).join()})`

@@ -22,6 +22,7 @@ import {
   uuid,
   type Row,
 } from '../sql/rows.ts'
+import { tenantIn } from '../sql/tenant-column.ts'
 
 /** The document of a side row. It has the number of refunded runs of each kind, and what jobs need. */
 interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
@@ -64,6 +65,8 @@ export interface QueueRow {
   readonly contractVersion: number
   /** Empty for a message without a tenant. */
   readonly tenantId: string
+  /** The column `tenant`; see `tenant-column.ts`. */
+  readonly turn: string
   readonly size: number
   /** The line of its priority. */
   readonly priority: number
@@ -137,7 +140,8 @@ export function queueRowOf(row: Row): QueueRow {
     group: text(row.grp),
     contractName: text(row.contract),
     contractVersion: integer(row.version),
-    tenantId: text(row.tenant),
+    tenantId: tenantIn(text(row.tenant)),
+    turn: text(row.tenant),
     size: integer(row.size),
     priority: integer(row.priority),
     lane: nameOrNull(row.lane),

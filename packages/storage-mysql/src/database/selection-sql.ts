@@ -10,6 +10,7 @@ import {
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 
 export const isDead: string = isAmong('state', [State.dead, State.aside], literal)
 
@@ -109,7 +110,7 @@ export function conditionOf(selection: RowSelection): string {
     states && isAmong('line', [...new Set(states.flatMap((state) => linesOf[state]))], literal),
     states && isAmong(stateName, states, typedLiteral),
     contracts && isAmong('contract', contracts, literal),
-    tenants && isAmong('tenant', tenants, literal),
+    tenants && isAmong(tenantOfRow, tenants, literal),
     groups && isAmong(groupName, groups, typedLiteral),
     orderingKeys && isNamed('ordering_key', orderingKeys),
     correlationId !== undefined && isNamed('correlation', [correlationId]),

@@ -12,6 +12,7 @@ import { uuid, type Read } from '../sql/rows.ts'
 import { endAsCancelled, storeCancellation } from './families.ts'
 import { listJobs } from './list-jobs.ts'
 import { readRows, type SeenRow } from '../database/job-rows.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 
 type KeyOfJob = Parameters<JobStore['findByKey']>
 
@@ -73,7 +74,7 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
         const found = await read(`SELECT 1 FROM (SELECT id FROM ${t.key} FORCE INDEX (PRIMARY)
             WHERE name BETWEEN ${binary(first)} AND ${binary(last)} LIMIT 1000) k
           STRAIGHT_JOIN ${t.queue} FORCE INDEX (id) USING (id) STRAIGHT_JOIN ${t.message} USING (id)
-          WHERE contract = ${literal(contractName)} AND tenant <> ''
+          WHERE contract = ${literal(contractName)} AND ${tenantOfRow} <> ''
             AND ${hasJson('metadata', `"idempotencyKey":${JSON.stringify(key)}`)} LIMIT 1`)
         if (found.length > 0) return true
       }

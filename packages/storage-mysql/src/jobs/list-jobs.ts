@@ -5,6 +5,7 @@ import { Line } from '../schema/tables.ts'
 import { allOf, literal, unionOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, uuid, type Read } from '../sql/rows.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 
 const isInState: Readonly<Record<JobState, string>> = {
   waiting: `${stateName} IN ('awaiting', 'retryScheduled')`,
@@ -31,7 +32,7 @@ export async function listJobs(
           paths.inLines(`line BETWEEN ${literal(Line.lost)} AND ${literal(Line.dead)}`),
         ]
   const isSelected = allOf([
-    `tenant = ${literal(tenantId)} AND contract = ${literal(contractName)}`,
+    `${tenantOfRow} = ${literal(tenantId)} AND contract = ${literal(contractName)}`,
     `(${['FALSE', ...states.map((state) => isInState[state])].join(' OR ')})`,
     before !== undefined && `seq < ${literal(before)}`,
   ])

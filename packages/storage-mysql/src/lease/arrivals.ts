@@ -5,6 +5,7 @@ import { laneOf, metadataOf } from '../append/slots.ts'
 import type { Context } from '../database/context.ts'
 import { messageOf } from '../database/queue-row.ts'
 import type { WorkSignals } from '../signal/work-signal.ts'
+import { turnOf } from '../sql/tenant-column.ts'
 import type { Claims } from './claims.ts'
 
 /** Each claim delays the commit by a statement. One lease call is cheaper than more claims. */
@@ -27,7 +28,14 @@ export function createArrivals({ axis }: Context, signals: WorkSignals, claims: 
           isClaimed = await claims.claim(run, { seq, message: stored, outcome })
         })
       }
-      const row = { seq, lane: laneOf(message), contractName, contractVersion, tenantId }
+      const row = {
+        seq,
+        lane: laneOf(message),
+        contractName,
+        contractVersion,
+        tenantId,
+        turn: turnOf(message),
+      }
       void outcome.then((how) => {
         if (how === 'rolledBack' || (how === 'committed' && isClaimed)) return
         signals.raise(axis, group, how === 'committed' && visibility === undefined ? row : undefined)

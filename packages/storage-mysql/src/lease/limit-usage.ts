@@ -6,6 +6,7 @@ import { Line } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
 import { binary, literal, nameOf, now, unionOf } from '../sql/literals.ts'
 import { integer, parsed, text, type Read } from '../sql/rows.ts'
+import { byLimitKey } from '../sql/tenant-column.ts'
 
 /**
  * The token buckets that are not full, each with its tokens at a time. The bucket of the whole group has no tenant. A step
@@ -95,7 +96,7 @@ export async function readUsage(
   const usage: Usage = {
     now: integer(first?.n),
     buckets: new Map(((parsed(first?.doc) ?? []) as Buckets).map((bucket) => [bucket[0], bucket])),
-    leased: new Map(ofKind(Kind.leased).map(({ owner, n }) => [text(owner), integer(n)])),
+    leased: byLimitKey(ofKind(Kind.leased).map(({ owner, n }) => [text(owner), integer(n)])),
     running: new Map(),
     reserved: new Map(),
     heldUntil: new Map([[null, heldUntil], ...keys]),

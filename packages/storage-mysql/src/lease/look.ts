@@ -11,6 +11,7 @@ import { isSessionDead } from '../signal/owner-session.ts'
 import { latestCommitMs } from '../signal/work-signal.ts'
 import { allOf, endsAtItsBound, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
+import { byLimitKey, tenantOfRow } from '../sql/tenant-column.ts'
 import { countsLeases, type Held } from './group-limits.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
 
@@ -18,6 +19,7 @@ import { looseEnds, type LooseEnd } from './tidy.ts'
 export interface Proposal {
   readonly seq: number
   readonly lane: string | null
+  /** Its turn; see `tenant-column.ts`. */
   readonly tenant: string
 }
 
@@ -181,7 +183,9 @@ export function createLook({ database, t, axis, rules }: Context): {
           isLost: line === Line.leased || line === orphanRow,
           deadSession: line === orphanRow ? place : undefined,
         })),
-      held: new Map(rows.filter(({ line }) => line === heldRow).map(({ tenant, place }) => [tenant, place])),
+      held: byLimitKey(
+        rows.filter(({ line }) => line === heldRow).map(({ tenant, place }) => [tenant, place]),
+      ),
       nextDueInMs: untilDue === Infinity ? undefined : Math.ceil(untilDue / 1000),
     }
   }
@@ -222,7 +226,7 @@ function upToFirstCut(
 /** The condition in SQL that `matchesFilter` states in TypeScript. */
 export function filterOf({ tenants, contracts, handles, except, paused }: LeaseRequest): string {
   return allOf([
-    tenants && isAmong('tenant', tenants, literal),
+    tenants && isAmong(tenantOfRow, tenants, literal),
     contracts && isAmong('contract', contracts, literal),
     handles && isSelected(handles),
     except && `NOT ${isSelected(except)}`,

@@ -23,6 +23,7 @@ import type { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, endsAtItsBound, isAmong, literal, micros, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull } from '../sql/rows.ts'
+import { limitKeyIn } from '../sql/tenant-column.ts'
 import type { Counters } from './group-limits.ts'
 import type { Proposal } from './look.ts'
 
@@ -190,14 +191,15 @@ export class Selection {
       this.#park(first, leaseExpired)
       return 0
     }
-    if (this.#reserved.has(first.tenantId) || (counters?.waitMs(first.tenantId) ?? 0) > 0) return 0
+    const key = limitKeyIn(first.turn)
+    if (this.#reserved.has(key) || (counters?.waitMs(key) ?? 0) > 0) return 0
     if (
       !takesSuspect &&
       this.#isSuspect(first) &&
       request.tenantLimits !== undefined &&
       request.passesSuspects !== true
     )
-      this.#reserved.add(first.tenantId)
+      this.#reserved.add(key)
     const limit = takesSuspect ? 1 : request.limit
     const isFull = (): boolean => this.leased.length >= limit || this.#bytesLeft <= 0
     if (this.#isSuspect(first) && (!takesSuspect || isFull())) this.hasSuspects = true
@@ -225,7 +227,7 @@ export class Selection {
     row.generation += 1
     row.attempts += 1
     row.job.turnRuns = undefined
-    counters?.charge(row.tenantId)
+    counters?.charge(limitKeyIn(row.turn))
     this.#bytesLeft -= row.size
     this.leased.push(row)
   }

@@ -4,6 +4,7 @@
  * While a look shows all due rows, it is enough to sort those. In a backlog, one tenant can fill the whole front of the
  * line. The store then walks along the index `tenant`: it reads a few rows after the tenant that had the last turn, and
  * skips to the next tenant, however many rows the last one has. Tenants that are at their limits are skipped altogether.
+ * Each `limitKey` of a tenant counts as a tenant of its own here; see `tenant-column.ts`.
  */
 import type { Priority } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
@@ -12,6 +13,7 @@ import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isAmong, literal, now } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'
+import { limitKeyIn } from '../sql/tenant-column.ts'
 import { Counters } from './group-limits.ts'
 import { candidateOf, filterOf, type Candidate, type Sight } from './look.ts'
 
@@ -28,6 +30,8 @@ export class TenantTurns {
   readonly #context: Context
   /** The tenant that had the last turn, by group and line. */
   readonly #last = new Map<string, string>()
+  /** The turns in which walks have met a key that is still at its limit, by group and line. Later walks skip them. */
+  readonly #limitedTurns = new Map<string, readonly string[]>()
 
   constructor(context: Context) {
     this.#context = context
@@ -46,12 +50,12 @@ export class TenantTurns {
     const limited = new Set(counters?.limitedTenants)
     // Lost rows go first, so that other rows of its tenant do not take every token from a suspect.
     const candidates = sight.front.filter(({ line }) => line === Line.lost)
-    const waiting = new Set(sight.front.map(({ tenant }) => tenant))
+    const waiting = new Set(sight.front.map(({ tenant }) => limitKeyIn(tenant)))
     let hasMore = false
     for (const line of order.map((priority) => Line[priority])) {
       const front = sight.front.filter((one) => one.priority === line && one.line !== Line.lost)
       const isCut = front.filter((one) => one.line === line).length >= count
-      const walk = isCut ? await this.#walk(request, line, [...limited], count) : { rows: [], hasMore: false }
+      const walk = isCut ? await this.#walk(request, line, limited, count) : { rows: [], hasMore: false }
       const blocked = front.filter((one) => one.line !== line)
       candidates.push(...this.#interleave(request, line, isCut ? [...walk.rows, ...blocked] : front))
       hasMore ||= walk.hasMore
@@ -60,7 +64,7 @@ export class TenantTurns {
     return {
       ...sight,
       hasMore,
-      candidates: candidates.filter(({ tenant }) => !limited.has(tenant)),
+      candidates: candidates.filter(({ tenant }) => !limited.has(limitKeyIn(tenant))),
       waitsMs: [...limited]
         .filter((tenant) => waiting.has(tenant))
         .map((tenant) => counters?.waitMs(tenant) ?? 0),
@@ -70,15 +74,18 @@ export class TenantTurns {
   /** Records whose turn it has been. */
   record(
     request: LeaseRequest,
-    leased: readonly { readonly priority: number; readonly tenantId: string }[],
+    leased: readonly { readonly priority: number; readonly turn: string }[],
   ): void {
-    for (const { priority, tenantId } of leased) this.#last.set(keyOf(request, priority), tenantId)
+    for (const { priority, turn } of leased) this.#last.set(keyOf(request, priority), turn)
   }
 
-  async #walk(request: LeaseRequest, line: number, limited: readonly string[], count: number) {
+  async #walk(request: LeaseRequest, line: number, limited: ReadonlySet<string>, count: number) {
     const { t, axis } = this.#context
     const read = readerOf(this.#context, `lease from the ${axis}`)
     const start = this.#last.get(keyOf(request, line)) ?? ''
+    const isLimited = (turn: string): boolean => limited.has(limitKeyIn(turn))
+    const skipped = this.#limitedTurns.get(keyOf(request, line))?.filter(isLimited) ?? []
+    this.#limitedTurns.set(keyOf(request, line), skipped)
     const rows: Candidate[] = []
     const tenants = new Set<string>()
     let hasMore = false
@@ -93,11 +100,13 @@ export class TenantTurns {
         const found = await read(`SELECT seq, lane, line, place, priority, tenant, ${isDue} AS is_due
             FROM ${t.queue} FORCE INDEX (tenant)
             WHERE ready_line = ${literal(line)} AND grp = ${literal(request.group ?? defaultGroup)} AND ${range} AND ${after}
-              AND NOT (${isAmong('tenant', limited, literal)}) AND ${steps > maxSteps / 2 ? isDue : 'TRUE'} AND ${filterOf(request)}
+              AND NOT (${isAmong('tenant', [...limited, ...skipped], literal)}) AND ${steps > maxSteps / 2 ? isDue : 'TRUE'} AND ${filterOf(request)}
             ORDER BY tenant, ready_place, seq LIMIT ${literal(count)}`)
         const due = found.filter((row) => integer(row.is_due) === 1).map(candidateOf)
         rows.push(...due)
-        for (const { tenant } of due) tenants.add(tenant)
+        for (const turn of new Set(due.map(({ tenant }) => tenant)))
+          if (isLimited(turn)) skipped.push(turn)
+          else tenants.add(turn)
         if (found.length < count) break
         hasMore ||= integer(found.at(-1)?.is_due) === 1
         after = `tenant > ${literal(found.at(-1)?.tenant)}`

@@ -37,6 +37,7 @@ import { isQueued, messageOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, bySize, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 import { sequencesAround } from './stored-between.ts'
 import { itemsOf, readFronts, readSetAsideChildren } from './work-items.ts'
 import { Part, partOf, walkQueue } from './queue-walk.ts'
@@ -157,7 +158,7 @@ async function count(
       state: stateName,
       group: groupName,
       contract: 'contract',
-      tenant: 'tenant',
+      tenant: tenantOfRow,
       step: stepName,
     }[by]
     const rows = await operatorsReader(
@@ -201,9 +202,10 @@ export async function readLoads(context: Context): Promise<{ load: GroupLoad; ba
       SELECT grp, ${states.join()}, ${weightOf(isBacklog)} AS backlog, MIN(IF(${isBacklog}, seq, NULL)) AS oldest
       FROM ${from} WHERE ${isUnfinished} GROUP BY grp) loads
     LEFT JOIN ${t.queue} q ON q.seq = oldest LEFT JOIN ${t.message} m ON m.id = q.id ORDER BY loads.grp`)
-  const largest = await read(`SELECT * FROM (SELECT grp, tenant, ${weightOf()} AS count,
-        ROW_NUMBER() OVER (PARTITION BY grp ORDER BY SUM(weight) DESC, tenant) AS position
-      FROM ${from} WHERE ${isUnfinished} AND tenant <> '' GROUP BY grp, tenant) tenants
+  const largest = await read(`SELECT * FROM (SELECT grp, name AS tenant, ${weightOf()} AS count,
+        ROW_NUMBER() OVER (PARTITION BY grp ORDER BY SUM(weight) DESC, name) AS position
+      FROM (SELECT grp, weight, ${tenantOfRow} AS name FROM ${from} WHERE ${isUnfinished}) unfinished
+      WHERE name <> '' GROUP BY grp, name) tenants
     WHERE position <= 5 ORDER BY position`)
   const tenantsOf = Map.groupBy(largest, ({ grp }) => text(grp))
   return groups.map((row) => ({

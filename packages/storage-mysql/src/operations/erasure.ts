@@ -39,6 +39,7 @@ import { lockSaga, sagaOf, saveSaga } from '../sagas/saga-rows.ts'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, inChunks, literal, nameOf } from '../sql/literals.ts'
 import { nameOrNull } from '../sql/rows.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 import { audit } from './actions.ts'
 import { lockTidied, operate } from './change-messages.ts'
 import { cancelTimeouts } from './change-service.ts'
@@ -188,7 +189,7 @@ function candidatesOf(selection: TracedErasure): Scan {
   ])
   const isRemnant = encryptionKey === undefined ? `line = ${literal(Line.stripped)}` : 'FALSE'
   const mayMatch = allOf([
-    tenant !== undefined && `tenant = ${literal(tenant)}`,
+    tenant !== undefined && `${tenantOfRow} = ${literal(tenant)}`,
     `(${hasAddress} OR ${isRemnant})`,
   ])
   return {

@@ -16,6 +16,7 @@ import { binary, inChunks, isAmong, literal, micros, nameOf } from '../sql/liter
 import { integer, parsed, uuid, type Read, type Row } from '../sql/rows.ts'
 import { timerNamesOf } from '../timers/timer-document.ts'
 import { readDocuments } from '../timers/timer-table.ts'
+import { tenantOfRow } from '../sql/tenant-column.ts'
 import { audit } from './actions.ts'
 import { largestFirst } from './browse.ts'
 import { lockTidied, operate } from './change-messages.ts'
@@ -168,7 +169,7 @@ function lastOfKeys(
       (await operatorsReader(
         context,
       )(`SELECT seq, id FROM ${message} FORCE INDEX (ordering_key) STRAIGHT_JOIN ${queue} FORCE INDEX (id) USING (id)
-        WHERE ordering_key = ${binary(nameOf(orderingKey))} AND grp = ${literal(group)} AND tenant = ${literal(tenantId)}
+        WHERE ordering_key = ${binary(nameOf(orderingKey))} AND grp = ${literal(group)} AND ${tenantOfRow} = ${literal(tenantId)}
           ${countsCopies ? '' : `AND NOT ${isCopy}`} ORDER BY seq DESC LIMIT 1`))
     newest.set(lane, rows)
     const [last] = rows

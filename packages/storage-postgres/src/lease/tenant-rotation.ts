@@ -9,6 +9,7 @@
  * repair pass deletes counters that have no lease and have been full for a minute.
  */
 import type { LeaseBatch } from '@litebus/core/adapter'
+import { limitKeyOf } from '@litebus/core/internal'
 import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 
 /** A tenant in the rotation, with what the last lease call that visited it has found. */
@@ -131,7 +132,7 @@ export class TenantRotation {
     longestRestMs: number = Infinity,
   ): Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'> {
     const visits = new Map(header.visits?.map((visit) => [visit[0], visit]))
-    const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
+    const served = new Set(envelopes.map(({ message }) => limitKeyOf(message)))
     for (const turn of turns) {
       const { tenant } = turn
       // Leaves the tenant unchanged if a concurrent call has updated it, because that call may know of rows

@@ -30,7 +30,7 @@ import {
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { blockingLetters, rowsOfLane, selectsLanes } from '../schema/current/function-parts.ts'
 import { needsLifetime } from '../schema/current/lifetime-parts.ts'
-import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
+import { groupsInLine, lineOrder, place, realTenantOfRow } from '../schema/current/line.ts'
 import { contractPrefix, isOfKind, kindsInQueue, orderInKind } from '../schema/current/queue-kinds.ts'
 import { keyOfMessage, keyOfOutcome } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
@@ -137,7 +137,7 @@ export function createBrowsing(
       const { message } = names[axis]
       const rows = await read(
         `with t as materialized (
-          select q.group_name, ${tenantOfRow} as tenant, ${weightOf()} as n, ${weightOf('q.attempts = 0')} as awaiting,
+          select q.group_name, ${realTenantOfRow} as tenant, ${weightOf()} as n, ${weightOf('q.attempts = 0')} as awaiting,
             ${weightOf(isHeld)} as leased, ${weightOf(`q.attempts > 0 and not ${isHeld}`)} as retried,
             min(q.seq) filter (where ${isBacklog}) as seq, bool_or(q.is_estimate) as is_estimate
           from ${weightedQueue(names[axis])} q group by 1, 2),

@@ -103,7 +103,7 @@ export function createReruns(read: Run, write: Write, names: Names): RerunStore 
             select c.seq, clock_timestamp(), c.id, c.source, c.metadata, ${groupOf('m')}, m.contract_version, m.tenant, m.contract_name,
               m.ordering_key, m.trace, m.body, m.correlation_id, m.causation_id, m.priority, coalesce((${lastSuccess}), m.id), $4::text::text[]
             from c join ${message} m on m.seq = c.original order by c.seq
-            returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract)
+            returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.metadata, m.priority, m.contract_name as contract)
           insert into ${queue} (seq, lane, ${copiedColumns}) select q.seq, q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq`,
           [
             JSON.stringify(copies),

@@ -124,7 +124,7 @@ async function copyToGroup(
       select c.seq, clock_timestamp(), c.id, c.key, c.source, c.metadata, ${sql.bind(storedGroup(group), 'text')}, m.contract_version,
         m.tenant, m.contract_name, m.ordering_key, m.trace, m.body, m.body_digest, m.correlation_id, m.causation_id, m.priority
       from c join ${inbox.message} m on m.seq = c.original where m.body is not null and not ${sql.isSuperseded()} order by c.seq on conflict do nothing
-      returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.priority, m.contract_name as contract
+      returning m.seq, ${laneIdSql('m.group_name')} as lane, m.group_name, m.tenant, m.metadata, m.priority, m.contract_name as contract
     ), l as (${rewindLanes(inbox)})
     insert into ${inbox.queue} (seq, due_at, lane, ${copiedColumns})
     select q.seq, (select w.due_at from w where w.seq = q.seq), q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq returning seq::text`,
@@ -154,7 +154,7 @@ async function republish(
     `with q as (
       update ${axis.message} m set metadata = ${markedMetadata(axis, marks)}
       where m.seq = any (${sql.bind(chosen, 'bigint[]')}) and not ${sql.isSuperseded()}
-      returning m.seq, ${lane} as lane, ${groupOf('m')} as group_name, m.tenant, m.priority, m.contract_name as contract
+      returning m.seq, ${lane} as lane, ${groupOf('m')} as group_name, m.tenant, m.metadata, m.priority, m.contract_name as contract
     ), d as (delete from ${axis.done} d where d.seq = any (array(select q.seq from q))), l as (${rewindLanes(axis)})
     insert into ${axis.queue} (seq, due_at, lane, ${copiedColumns})
     select q.seq, clock_timestamp(), q.lane, ${copiedValues('q.', 'q.lane')} from q order by q.seq returning seq::text`,

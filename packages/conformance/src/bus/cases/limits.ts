@@ -88,6 +88,34 @@ export const limitCases: readonly BusCase[] = [
   },
   {
     concern,
+    title: 'a limitKey replaces the tenant in limits and turns, and nowhere else',
+    async run({ storage: { inbox } }) {
+      const limitKey = 'a "busy" \\ höst'
+      await append(inbox, 300, { group, limitKey, tenantId: 'acme' })
+      await append(inbox, 2, { group, limitKey })
+      await append(inbox, 2, { group, limitKey: 'quiet', tenantId: 'acme', orderingKey: 'k' })
+      await append(inbox, 2, { group, tenantId: 'acme', headers: { limitKey } })
+      await append(inbox, 2, { group, limitKey: 'held' })
+      await inbox.limits.hold(group, 'held', hourMs)
+      const request = { group, limit: 2, tenantLimits: { concurrency: 1 } }
+      const leased = await leaseAll(inbox, request)
+      const keys = leased.map(({ message }) => message.limitKey ?? message.tenantId)
+      deepStrictEqual(keys.sort(), [limitKey, 'acme', 'quiet'])
+      deepStrictEqual((await inbox.query({ tenants: ['acme'], limit: 1000 })).records.length, 304)
+      deepStrictEqual((await inbox.query({ tenants: [limitKey] })).records, [])
+      // A requeued message keeps its key.
+      const { lease } = leased.find(({ message }) => message.limitKey === 'quiet') ?? {}
+      ok(lease)
+      await inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'FAILED' }])
+      await inbox.requeue({ ids: [lease.id] })
+      deepStrictEqual(
+        (await leaseAll(inbox, request)).map(({ lease }) => lease.id),
+        [lease.id],
+      )
+    },
+  },
+  {
+    concern,
     title: 'steps and leases take their tokens from the same buckets',
     async run({ storage: { inbox } }) {
       const job = await aJob(inbox)

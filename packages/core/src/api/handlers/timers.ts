@@ -28,7 +28,10 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
      * @defaultValue false
      */
     readonly unique?: boolean
-  } & Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
+  } & Pick<
+    WriteOptions,
+    'orderingKey' | 'priority' | 'limitKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'
+  >
 
 /** Confirms that a timer is stored. */
 export interface TimerReceipt {

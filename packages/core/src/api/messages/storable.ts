@@ -63,7 +63,22 @@ function faultOf(message: NewMessage): string | undefined {
     textFault('tenantId', message.tenantId, { min: 0, max: storeLimits.tenantLength }) ??
     textFault('orderingKey', message.orderingKey, { min: 1, max: storeLimits.keyLength }) ??
     textFault('idempotency.key', message.idempotency?.key, { min: 1, max: storeLimits.keyLength }) ??
+    limitKeyFault(message) ??
     visibilityFault(message)
+  )
+}
+
+/** MySQL keeps both in one column. */
+const tenantAndKeyBytes = 511
+
+function limitKeyFault({ limitKey, tenantId = '' }: NewMessage): string | undefined {
+  if (limitKey === undefined) return undefined
+  const bytes = Buffer.byteLength(tenantId + limitKey)
+  return (
+    textFault('limitKey', limitKey, { min: 1, max: storeLimits.limitKeyLength }) ??
+    (bytes > tenantAndKeyBytes
+      ? `expected limitKey and tenantId of at most ${String(tenantAndKeyBytes)} bytes together, found ${String(bytes)}`
+      : undefined)
   )
 }
 

@@ -65,6 +65,9 @@ export function inTurnAfter(last: string, keys: Iterable<string>): string[] {
 }
 
 /** What `tenantLimits` and turns count a message under. The empty key has no limits. */
-export function limitKeyOf({ tenantId = '' }: { readonly tenantId?: string | undefined }): string {
-  return tenantId
+export function limitKeyOf(message: {
+  readonly limitKey?: string | undefined
+  readonly tenantId?: string | undefined
+}): string {
+  return message.limitKey ?? message.tenantId ?? ''
 }

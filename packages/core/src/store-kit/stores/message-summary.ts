@@ -16,6 +16,7 @@ export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): Mes
     tenantId: message.tenantId,
     orderingKey: message.orderingKey,
     priority: message.priority,
+    limitKey: message.limitKey,
     correlationId: message.correlationId,
     causationId: message.causationId,
     sourceId: message.sourceId,

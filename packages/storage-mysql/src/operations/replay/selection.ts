@@ -14,6 +14,7 @@ import { messageOf } from '../../database/queue-row.ts'
 import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../../sql/literals.ts'
 import type { Tables } from '../../sql/names.ts'
 import { integer, integerOrNull, nameOrNull, text, textOrNull, type Read, type Row } from '../../sql/rows.ts'
+import { tenantOfRow } from '../../sql/tenant-column.ts'
 
 /** What a replay selects, and where. */
 export interface Source {
@@ -169,7 +170,7 @@ async function readLater(
       return `SELECT ${literal(index)} AS position, ${columns}
       FROM ${t.message} m FORCE INDEX (ordering_key) LEFT JOIN ${t.queue} q FORCE INDEX (id) USING (id)
       WHERE ordering_key = ${binary(nameOf(orderingKey))}
-        AND (seq IS NULL OR seq > ${literal(sequence)} AND tenant = ${literal(tenantId)} AND ${isRival})
+        AND (seq IS NULL OR seq > ${literal(sequence)} AND ${tenantOfRow} = ${literal(tenantId)} AND ${isRival})
       ORDER BY created_at DESC LIMIT ${literal(limit)}`
     },
   )

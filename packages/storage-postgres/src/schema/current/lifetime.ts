@@ -97,7 +97,8 @@ begin
     perform ${inbox.fn('wake_job')}(v_id, true);
   end if;
   if new.lifetime -> 'isKeyReleased' is not null and new.lane is not null then
-    update ${queue} q set lane = null, tenant = q.line_tenant, line_tenant = null, is_anchor = false,
+    update ${queue} q set lane = null, tenant = coalesce(q.tenant, q.line_tenant),
+      line_tenant = case when q.tenant is not null then q.line_tenant end, is_anchor = false,
       behind_seq = null, turn_runs = null, ${wakeUp}
     where q.seq = new.seq;
     -- A row without a lease has just been inserted, so no other waits behind it.

@@ -1,6 +1,7 @@
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { laneMutexCount } from './examine-key.ts'
 import { heldForMs, leasedMessages, tokens } from './group-limits.ts'
+import { tenantOfRow } from './line.ts'
 import { shareOfSteps } from './ticket-rows.ts'
 
 /** The key of the advisory lock that is the mutex of a tenant. Its counter must be read by a statement after the lock. */
@@ -38,7 +39,8 @@ export function chargeTenants(names: AxisNames): string {
         -- An expired lease stays listed while its owner can still renew it.
         array(${ownedRows(names)}) || case when p_concurrency is not null then u.seqs end
       from (select m.tenant, array_agg(m.seq) as seqs
-        from (select m.tenant, m.seq from ${names.message} m where m.seq = any (v_seqs) offset 0) m group by 1) u
+        from (select coalesce(${tenantOfRow}, (select m.tenant from ${names.message} m where m.seq = q.seq)) as tenant, q.seq
+          from ${names.queue} q where q.seq = any (v_seqs) offset 0) m group by 1) u
       ${withCounter(names)}
       where p_concurrency is not null or p_rate is not null
       on conflict (group_name, tenant) do update set tokens = excluded.tokens, counted_at = excluded.counted_at,

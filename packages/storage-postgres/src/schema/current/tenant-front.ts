@@ -73,7 +73,8 @@ declare
   v_lacks_tenants boolean;
 begin
   if p_suspects is not null then
-    p_turns := array(select ${tenantOf('s.seq')} from unnest(p_suspects) s(seq));
+    p_turns := array(select coalesce((select q.tenant from ${queue} q where q.seq = s.seq), ${tenantOf('s.seq')})
+      from unnest(p_suspects) s(seq));
   elsif p_front is not null and '' = any (p_turns) then
     select array_agg(r.seq), bool_or(r.tenant <> '') into v_unscoped, v_lacks_tenants
     from (select q.seq, m.tenant ${unscoped} limit p_limit) r;
