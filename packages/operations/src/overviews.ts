@@ -1,10 +1,11 @@
 import type { Axis, WorkCount, WorkItem, StepRecord, LimitReader } from '@litebus/core/adapter'
-import { hasAnyLimit, pauseOf, contractOfScope } from '@litebus/core/internal'
+import { pauseOf, contractOfScope } from '@litebus/core/internal'
 import {
   actionsFor,
   canHandle,
   isServedBy,
   processorsOf,
+  isLimitedGroup,
   limitReportsOf,
   readSituation,
   reasonOf,
@@ -97,8 +98,7 @@ export async function listGroups(
   ])
   const waits = new Map<string, Pick<GroupOverview, 'heldUntil' | 'waitingSteps'>>()
   for (const group of axis === 'inbox' ? names : [])
-    if (limitReportsOf(instances, group).some(({ limits }) => hasAnyLimit(limits)))
-      waits.set(group, await limitWaitsOf(storage.inbox.limits, group))
+    if (isLimitedGroup(instances, group)) waits.set(group, await limitWaitsOf(storage.inbox.limits, group))
   return [...names].sort().map((group) => {
     const processors = processorsOf(instances, { axis, group })
     const pause = pauseOf(pauses, group)

@@ -12,7 +12,7 @@ import {
   leaseExpired,
   leaseRequestDefaults,
   allowedCount,
-  hasAnyLimit,
+  isLimitedRequest,
   keyOwnerOf,
   limitedBatch,
   matchesFilter,
@@ -64,7 +64,7 @@ export function leaseSuspect(state: AxisState, request: LeaseRequest, now: numbe
 
 /** The result of a request if the limits of its group allow no lease now. */
 export function batchAtLimit(state: AxisState, request: LeaseRequest, now: number): LeaseBatch | undefined {
-  if (!hasAnyLimit(request)) return undefined
+  if (!isLimitedRequest(request)) return undefined
   assertLeaseRequest(request)
   request.signal?.throwIfAborted()
   const allowance = allowanceOf(state.queueOf(request), request, now)
@@ -75,7 +75,7 @@ export function batchAtLimit(state: AxisState, request: LeaseRequest, now: numbe
 }
 
 function allowanceOf({ limits, tickets }: GroupQueue, request: LeaseRequest, now: number): Allowance {
-  if (!hasAnyLimit(request)) return { slots: Infinity, tokens: Infinity, heldForMs: 0 }
+  if (!isLimitedRequest(request)) return { slots: Infinity, tokens: Infinity, heldForMs: 0 }
   const { globalConcurrency: concurrency, rateLimit } = request
   return limits.allowance({ concurrency, rateLimit }, tickets.share(now), now)
 }

@@ -135,6 +135,31 @@ describe.each(storageKinds)('the limits of steps on a running bus in %s', (kind)
     },
   )
 
+  it('keep a hold when an operator lifts the last limit', async () => {
+    await using data = await testStorage(kind)
+    let calls = 0
+    const handle = () => (++calls === 1 ? postpone({ afterMs: 600_000, holdGroup: true }) : undefined)
+    await using bus = createBus({
+      storage: data.open(),
+      logger: silentLogger,
+      groups: { ai: { globalConcurrency: 1 } },
+      handlers: [defineHandler({ contract: summarize, group: 'ai', handle })],
+    })
+    await bus.start()
+    await bus.sendBatch(summarize, entries(2, 1))
+    const operations = createOperations({ storage: bus.storage })
+    const group = async () => (await operations.groups('inbox')).find((one) => one.group === 'ai')
+    await until(async () => (await group())?.heldUntil !== undefined)
+    const change = { group: 'ai', actor: 'ann', reason: 'a new plan' }
+    await operations.setLimits({ ...change, globalConcurrency: false })
+    await until(async () => (await group())?.limits?.globalConcurrency === undefined)
+    await bus.drain(500)
+    expect(calls).toBe(1)
+    expect((await group())?.heldUntil).toBeDefined()
+    await operations.resume(change)
+    await until(() => calls === 2)
+  })
+
   it("stop during an operator's pause, and follow a raised limit although they already wait", async () => {
     await using data = await testStorage(kind)
     let calls = 0

@@ -151,10 +151,11 @@ export function createServicePart<TTransaction>(
  * From the report of each processor, only the settings that operators control are selected. The other values in such
  * a report change all the time, so they are written only at the next regular renewal.
  */
-function stateOf({ processors = [], ...instance }: ServiceInstance): object {
+function stateOf({ processors = [], stepLimits = [], ...instance }: ServiceInstance): object {
   return {
     ...instance,
     controls: processors.map((one) => [one.override, one.canPauseContracts, one.pausedContracts]),
+    stepControls: stepLimits.map((one) => [one.override, one.isPaused]),
   }
 }
 

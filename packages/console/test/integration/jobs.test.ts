@@ -31,6 +31,29 @@ it('the message page shows progress, output and result only with the permission 
   }
 })
 
+it('the message page says when values are missing from the output', async () => {
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
+  const contract = defineJob<boolean>({ name: 'report', version: 1 })
+  const circle: unknown[] = []
+  circle.push(circle)
+  const handler = defineHandler({
+    contract,
+    handle(hasGap, context: MessageBusContext) {
+      context.reportOutput('one ')
+      if (hasGap) context.reportOutput(circle)
+      context.reportOutput('two')
+    },
+  })
+  await using bus = await createTestBus({ storage, handlers: [handler] })
+  for (const hasGap of [false, true]) {
+    const { id } = await bus.deliver(contract, hasGap)
+    const text = await openConsole({ storage }).text(`?page=message&axis=inbox&id=${id}`)
+    expect(text).toContain('one two')
+    expect(text.includes('Some values are missing')).toBe(hasGap)
+  }
+})
+
 it('the message page lists steps and waits, with their values as text', async () => {
   await using data = await testStorage(storageKind)
   const storage = data.open()

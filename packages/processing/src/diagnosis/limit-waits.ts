@@ -1,16 +1,12 @@
 /* Explains the waits for a hold, and those of steps for a limit. Both end by themselves, so neither is a stall. */
 import type { LimitHold, MessageSummary } from '@litebus/core/adapter'
-import { hasAnyLimit, limitKeyOf, pauseOf } from '@litebus/core/internal'
-import { describePause, limitReportsOf, type Situation } from './situation.ts'
+import { limitKeyOf, pauseOf } from '@litebus/core/internal'
+import { describePause, isLimitedGroup, type Situation } from './situation.ts'
 
 /** Why a due message waits, if its group or key is held. */
 export async function holdWaitOf(message: MessageSummary, situation: Situation): Promise<string | undefined> {
   const { axis, group } = message
-  if (
-    axis !== 'inbox' ||
-    !limitReportsOf(situation.instances, group).some(({ limits }) => hasAnyLimit(limits))
-  )
-    return undefined
+  if (axis !== 'inbox' || !isLimitedGroup(situation.instances, group)) return undefined
   const hold = await situation.holdOf(group, limitKeyOf(message))
   return hold && `It is due. ${describeHold(group, hold)}`
 }

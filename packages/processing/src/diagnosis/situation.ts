@@ -12,7 +12,7 @@ import type {
   TimerState,
   TimerStore,
 } from '@litebus/core/adapter'
-import { describeScope } from '@litebus/core/internal'
+import { describeScope, hasAnyLimit } from '@litebus/core/internal'
 
 /** Ready work that nobody has taken for this long is stalled. */
 export const overdueMs = 60_000
@@ -133,6 +133,13 @@ export function limitReportsOf(
     ...processorsOf([instance], { axis: 'inbox', group }),
     ...(instance.stepLimits ?? []).filter((one) => one.group === group),
   ])
+}
+
+/** Whether an inbox group can be held. It stays so while an operator has lifted the limits of its options. */
+export function isLimitedGroup(instances: readonly LiveInstance[], group: string): boolean {
+  return limitReportsOf(instances, group).some(
+    ({ limits, configuredLimits }) => hasAnyLimit(limits) || hasAnyLimit(configuredLimits ?? {}),
+  )
 }
 
 /** Whether the keys of a group continue after a dead letter. */

@@ -237,6 +237,11 @@ export function hasAnyLimit(options: Omit<ProcessorLimits, 'concurrency'>): bool
   return hasGroupLimit(options) || options.tenantLimits !== undefined
 }
 
+/** Whether a store must read the limits and holds of the group before it leases. */
+export function isLimitedRequest(request: LeaseRequest): boolean {
+  return hasAnyLimit(request) || request.obeysHolds === true
+}
+
 /** How many messages a rate limit allows at once, which is the capacity of its token bucket. */
 export function burstOf({ max, perMs, burst }: RateLimit): number {
   return burst ?? Math.min(max, Math.ceil((max * defaultBurstMs) / perMs))
