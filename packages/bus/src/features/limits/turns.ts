@@ -31,7 +31,7 @@ export interface Visitor {
 }
 
 /** A stored ticket, a visitor, or both. */
-export interface Contender<TVisitor> extends Omit<Ticket, 'isOwn'> {
+interface Contender<TVisitor> extends Omit<Ticket, 'isOwn'> {
   readonly visitor?: TVisitor
 }
 
