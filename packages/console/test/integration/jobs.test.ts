@@ -24,10 +24,33 @@ it('the message page shows progress, output and result only with the permission 
     const { id } = await bus.deliver(contract, heading)
     const page = `?page=message&axis=inbox&id=${id}`
     expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
-    expect(await operator.text(page)).toMatch(/Output \[\s*\S*secret/u)
+    expect(await operator.text(page)).toMatch(/Output secret/u)
     expect(await viewer.html(page)).not.toContain('secret')
     await jobOf(bus, contract, id).cancel()
     expect(await viewer.text(page)).toContain(heading === 'Result' ? 'report Succeeded' : 'report Cancelled')
+  }
+})
+
+it('the message page says when values are missing from the output', async () => {
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
+  const contract = defineJob<boolean>({ name: 'report', version: 1 })
+  const circle: unknown[] = []
+  circle.push(circle)
+  const handler = defineHandler({
+    contract,
+    handle(hasGap, context: MessageBusContext) {
+      context.reportOutput('one ')
+      if (hasGap) context.reportOutput(circle)
+      context.reportOutput('two')
+    },
+  })
+  await using bus = await createTestBus({ storage, handlers: [handler] })
+  for (const hasGap of [false, true]) {
+    const { id } = await bus.deliver(contract, hasGap)
+    const text = await openConsole({ storage }).text(`?page=message&axis=inbox&id=${id}`)
+    expect(text).toContain('one two')
+    expect(text.includes('Some values are missing')).toBe(hasGap)
   }
 })
 
