@@ -208,6 +208,7 @@ it('a role that may only append gets the new functions for that, and none for le
     'inbox_append_one_keyed',
     'inbox_check_server',
     'inbox_json_members',
+    'inbox_read_jobs',
     'outbox_json_members',
     'partition_enter',
   ])
