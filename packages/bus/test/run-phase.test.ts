@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { RunEnd } from '../src/features/workflows/run/run-end.ts'
+import { RunEnd } from '../src/features/workflows/engine/run-end.ts'
 import {
   isOpen,
   isOver,
   nextPhase,
   type Phase,
   type RunEvent,
-} from '../src/features/workflows/run/run-phase.ts'
+} from '../src/features/workflows/engine/run-phase.ts'
 
 const end = RunEnd.postponed(0)
 const events = {

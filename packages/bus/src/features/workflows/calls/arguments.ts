@@ -1,7 +1,7 @@
 /* Checks the arguments of a workflow's calls. An invalid argument makes the message a dead letter. */
 import { optionFaults, rangeFaults, type OptionShape } from '@litebus/core/adapter'
 import { boundedDelayMs, isStorableText } from '@litebus/core/internal'
-import { invalidStep } from '../run/run-end.ts'
+import { invalidStep } from '../engine/run-end.ts'
 import type { CallOptions } from '../definition/workflow-types.ts'
 
 const maxNameLength = 200

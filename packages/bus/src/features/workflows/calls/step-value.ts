@@ -2,9 +2,9 @@
 import type { StepRecord } from '@litebus/core/adapter'
 import { createStandIn, NoteError, reviveValue } from '@litebus/core/internal'
 import { encodeJobValue, skipFault } from '../../job-values.ts'
-import { RunEnd } from '../run/run-end.ts'
-import type { RunParts } from '../run/run-parts.ts'
-import type { StepOutcome } from './call.ts'
+import { RunEnd } from '../engine/run-end.ts'
+import type { RunParts } from './run-parts.ts'
+import type { StepOutcome } from '../engine/call.ts'
 
 /** Text that may have been a `Date`. A value with such a text always gets notes, which tells it from one of release 2.0. */
 const storedTime = /"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"/u

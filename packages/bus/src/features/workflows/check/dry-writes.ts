@@ -14,7 +14,7 @@ import { processWide } from '@litebus/core/adapter'
 import { uuidV7 } from '@litebus/core/internal'
 import { ambientTransactions } from '@litebus/processing/internal'
 import type { MessageBus } from '../../../bus-types.ts'
-import { CallPromise } from '../calls/call.ts'
+import { CallPromise } from '../engine/call.ts'
 
 /** Tells a dry run how its function depends on writes. */
 export interface WriteListener {

@@ -1,6 +1,6 @@
 /* The verdicts of `checkWorkflows`, and their texts. A text describes all jobs of a finding, and contains no payload. */
 import type { Hold } from '@litebus/core/adapter'
-import type { Change } from '../run/replay.ts'
+import type { Change } from '../engine/replay.ts'
 import type { Stall } from './dry-run.ts'
 import type { WorkflowFinding } from './types.ts'
 

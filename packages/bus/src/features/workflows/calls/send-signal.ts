@@ -21,7 +21,7 @@ import { isInAnyStore, missingTenant, withoutEmptyTenant } from '../../../send/m
 import type { Outgoing } from '../../../send/outgoing.ts'
 import type { Send } from '../../../send/send.ts'
 import { valueLimits } from '../../job-values.ts'
-import type { ChildJobs } from '../run/run-parts.ts'
+import type { ChildJobs } from './run-parts.ts'
 import { isFromPlainStep } from '../../../send/plain-step.ts'
 
 const maxSignals = 1000

@@ -5,9 +5,9 @@
  */
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
-import { RunEnd } from '../run/run-end.ts'
-import type { RunParts } from '../run/run-parts.ts'
-import type { NewStep } from './step-log.ts'
+import { RunEnd } from '../engine/run-end.ts'
+import type { RunParts } from './run-parts.ts'
+import type { NewStep } from '../log/step-log.ts'
 
 /**
  * Returns the `RerunScope` (the list of contracts that may be sent) that the steps inherit from their message. A

@@ -3,7 +3,7 @@
  * Each outcome is stored with a position, its rank among the outcomes of the job. Every run delivers in that
  * order, so that a race has the same winner in each run.
  */
-import type { Call, CallPromise, StepOutcome } from '../calls/call.ts'
+import type { Call, CallPromise, StepOutcome } from './call.ts'
 import { causesOf, isAbortError } from '../definition/step-error.ts'
 
 /** The outcomes of the calls of one run. */

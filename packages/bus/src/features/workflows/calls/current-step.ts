@@ -1,7 +1,7 @@
 /* Records for operators at which step a workflow is running, waiting or has failed. */
 import { errorFields, type CurrentStep, type Timer } from '@litebus/core/adapter'
 import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
-import type { RunParts, StepRules } from '../run/run-parts.ts'
+import type { RunParts, StepRules } from './run-parts.ts'
 
 /**
  * The interval at which a run writes the name of its running step to the store, if that name has changed. A run that

@@ -56,14 +56,7 @@
 import type { Clock, HandlerContext } from '@litebus/core'
 import type { StepRecord, Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
-import {
-  CallPromise,
-  isAborted,
-  type Call,
-  type CallTerms,
-  type StepOutcome,
-  type Wait,
-} from '../calls/call.ts'
+import { CallPromise, isAborted, type Call, type CallTerms, type StepOutcome, type Wait } from './call.ts'
 import { callingAttempt } from './calling-attempt.ts'
 import { Outcomes } from './outcomes.ts'
 import { Replay, type Change } from './replay.ts'
@@ -76,7 +69,7 @@ import {
   nextPollAt,
   pendingWaits,
   type Waiting,
-} from '../calls/waits.ts'
+} from './waits.ts'
 
 /**
  * If the workflow's function does not call a step that an earlier run has stored, its code may have changed.

@@ -7,7 +7,7 @@
  */
 import type { Clock } from '@litebus/core'
 import type { Finding } from '@litebus/core/adapter'
-import type { Change } from './replay.ts'
+import type { Change } from '../engine/replay.ts'
 
 const maxChanges = 10
 /** A job meets the change in each of its runs, so its id has to be kept in order to count it once. */

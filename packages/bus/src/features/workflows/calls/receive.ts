@@ -7,11 +7,11 @@ import {
   withGenerated,
   type Accepted,
 } from '@litebus/core/internal'
-import { callShape, checkOptions, checkTimeout } from '../calls/arguments.ts'
-import { isAborted, type Call, type StepOutcome } from '../calls/call.ts'
-import type { Named } from '../calls/methods.ts'
-import { invalidStep } from '../run/run-end.ts'
-import type { RunParts } from '../run/run-parts.ts'
+import { callShape, checkOptions, checkTimeout } from './arguments.ts'
+import { isAborted, type Call, type StepOutcome } from '../engine/call.ts'
+import type { Named } from './methods.ts'
+import { invalidStep } from '../engine/run-end.ts'
+import type { RunParts } from './run-parts.ts'
 import type { StoredSignal } from './send-signal.ts'
 import type { NewStep } from '../log/step-log.ts'
 import type { Received, ReceiveOptions } from '../definition/workflow-types.ts'

@@ -1,7 +1,7 @@
 /* Decides which waiting call of a run continues next. */
 import { abortCodes } from '@litebus/core/internal'
 import { isAborted, type Call, type Wait } from './call.ts'
-import { Aborted } from '../run/run-end.ts'
+import { Aborted } from './run-end.ts'
 
 /**
  * How often a run polls for signals and finished children, for example when one branch waits while another still runs

@@ -8,7 +8,7 @@
  * unchanged function calls the step again right after that outcome. If it does not, the function has changed.
  */
 import type { StepRecord } from '@litebus/core/adapter'
-import type { Call } from '../calls/call.ts'
+import type { Call } from './call.ts'
 import type { Outcomes } from './outcomes.ts'
 import { RunEnd } from './run-end.ts'
 

@@ -7,11 +7,11 @@ import { errorFields, type Hold, createLogThrottle } from '@litebus/core/adapter
 import { isolateLogger, missingKeyOf, withWiring } from '@litebus/core/internal'
 import { deploymentDelayMs, hasCondition } from '@litebus/processing/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
-import { unchosenWait } from '../signals/ordering-key.ts'
-import type { Change } from './replay.ts'
-import { RunEnd } from './run-end.ts'
-import type { RunParts } from './run-parts.ts'
-import type { Grace } from './run.ts'
+import { unchosenWait } from './ordering-key.ts'
+import type { Change } from '../engine/replay.ts'
+import { RunEnd } from '../engine/run-end.ts'
+import type { RunParts } from '../calls/run-parts.ts'
+import type { Grace } from '../engine/run.ts'
 
 const unavailableMs = 1000
 const maxLateMessages = 10_000
