@@ -1,6 +1,6 @@
 import { optional, type OptionShape } from '../util/options/option-rules.ts'
 import { optionFaults, rangeFaults, withDefaults } from '../util/options/read-options.ts'
-import type { TransportCapabilities } from '../ports/transport.ts'
+import type { TransportCapabilities } from '../ports/transport/transport.ts'
 import { backoffDefaults, backoffDelayMs, backoffRule, type BackoffOptions } from './backoff.ts'
 import { categoriesRule } from './categories-rule.ts'
 import type { FailureCategory } from './failure.ts'

@@ -1,7 +1,7 @@
 import { definedOptions } from '../util/options/defined-options.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../util/options/option-rules.ts'
 import { defaultsOf, resolveGroup } from '../util/options/read-options.ts'
-import type { Clock } from '../ports/clock.ts'
+import type { Clock } from '../ports/runtime/clock.ts'
 import { categoriesRule } from './categories-rule.ts'
 import type { FailureCategory } from './failure.ts'
 

@@ -1,4 +1,4 @@
-import type { InboundMessage } from '../../ports/transport-message.ts'
+import type { InboundMessage } from '../../ports/transport/transport-message.ts'
 import { readLenientText } from '../../transport-kit/wire/header-readers.ts'
 import {
   contractOfType,

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { InboundMessage } from '../../ports/transport-message.ts'
+import type { InboundMessage } from '../../ports/transport/transport-message.ts'
 import { readLenientText } from '../../transport-kit/wire/header-readers.ts'
 import {
   contractOfType,

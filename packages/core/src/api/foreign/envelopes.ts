@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { definedOptions } from '../../util/options/defined-options.ts'
-import type { InboundMessage } from '../../ports/transport-message.ts'
+import type { InboundMessage } from '../../ports/transport/transport-message.ts'
 import { readLenientText } from '../../transport-kit/wire/header-readers.ts'
 import {
   contractOfType,

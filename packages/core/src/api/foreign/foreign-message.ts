@@ -2,7 +2,7 @@ import { parseKeepingDigits } from '../contracts/exact-numbers.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { InboxIngressError } from '../errors/errors.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
-import type { InboundMessage } from '../../ports/transport-message.ts'
+import type { InboundMessage } from '../../ports/transport/transport-message.ts'
 import { findHeader } from '../../transport-kit/wire/header-readers.ts'
 import { isReservedHeader, wireHeaders } from '../../transport-kit/wire/header-names.ts'
 

@@ -1,6 +1,6 @@
 import { errorFields } from '../errors/error-type.ts'
 import type { Failure } from '../../policies/failure.ts'
-import type { Logger } from '../../ports/logger.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
 import { ignoreRejection } from '../../util/time/ignore-rejection.ts'
 
 /** The context passed to `onError` with the error; contains no payload data. */

@@ -1,4 +1,4 @@
-import type { MessageStore } from '../../ports/message-store.ts'
+import type { MessageStore } from '../../ports/queue/message-store.ts'
 import { defineBatchHandler } from './define-batch-handler.ts'
 import { defineHandler, defineTransactionalHandler } from './define-handler.ts'
 import type { MessageHandler } from './message-handler.ts'

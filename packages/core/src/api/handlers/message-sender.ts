@@ -1,5 +1,5 @@
 import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
-import type { TransactionalWriteOptions } from '../../ports/writers.ts'
+import type { TransactionalWriteOptions } from '../../ports/queue/writers.ts'
 import type { TransactionalContext } from './message-handler.ts'
 import type { Timers } from './timers.ts'
 

@@ -1,7 +1,7 @@
 import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { Visibility } from '../messages/new-message.ts'
-import type { CancelOutcome } from '../../ports/timer-store.ts'
-import type { TransactionalWriteOptions, WriteOptions } from '../../ports/writers.ts'
+import type { CancelOutcome } from '../../ports/features/timer-store.ts'
+import type { TransactionalWriteOptions, WriteOptions } from '../../ports/queue/writers.ts'
 
 /** Options of {@link Timers.cancel}. */
 export interface CancelOptions<TTransaction> extends Pick<

@@ -2,7 +2,7 @@ import { createContractRegistry } from '../contracts/contract-registry.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { ArgumentError } from '../errors/errors.ts'
 import { isStorableText } from '../messages/storable.ts'
-import type { SagaKey, SagaStore } from '../../ports/saga-store.ts'
+import type { SagaKey, SagaStore } from '../../ports/features/saga-store.ts'
 
 /** A started instance of a saga. */
 export interface SagaInstance<TState> {

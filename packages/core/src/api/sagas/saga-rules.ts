@@ -1,6 +1,6 @@
 import type { FinalFailure } from '../jobs/failure-of.ts'
-import type { SagaKey, SagaStatus } from '../../ports/saga-store.ts'
-import type { TimerKey } from '../../ports/timer-store.ts'
+import type { SagaKey, SagaStatus } from '../../ports/features/saga-store.ts'
+import type { TimerKey } from '../../ports/features/timer-store.ts'
 
 /** Begins the contract names `<prefix><saga>` of timeouts, and `<prefix><saga>:<job>` of reports. */
 export const sagaPrefix = 'litebus.saga:'

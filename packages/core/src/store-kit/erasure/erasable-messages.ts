@@ -5,7 +5,7 @@ import { unreadableContract } from '../../api/messages/unreadable-contract.ts'
 import { failurePrefix } from '../../api/jobs/failure-of.ts'
 import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
 import { isEncrypted, keyIdsOf } from '../../encryption/envelope.ts'
-import type { ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
+import type { ErasureSelection, TracedErasure } from '../../ports/operations/erasure.ts'
 import { addedIdsOf, isSelected, isSelectedDelivery } from './erasure-rules.ts'
 
 /** A stored message, as far as an erasure examines it. */

@@ -1,7 +1,12 @@
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import { propertiesHeader, receivedPrefix } from '../../api/messages/unreadable-contract.ts'
-import type { Erasure, ErasureCounts, ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
-import type { SagaRecord } from '../../ports/saga-store.ts'
+import type {
+  Erasure,
+  ErasureCounts,
+  ErasureSelection,
+  TracedErasure,
+} from '../../ports/operations/erasure.ts'
+import type { SagaRecord } from '../../ports/features/saga-store.ts'
 import { businessKeyOf, sagaPrefix } from '../../api/sagas/saga-rules.ts'
 import { legacyHeaders, wireHeaders } from '../../transport-kit/wire/header-names.ts'
 import { readLenientText } from '../../transport-kit/wire/header-readers.ts'

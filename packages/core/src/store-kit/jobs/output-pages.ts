@@ -1,4 +1,4 @@
-import type { OutputEntry, OutputPage, OutputStore } from '../../ports/output-store.ts'
+import type { OutputEntry, OutputPage, OutputStore } from '../../ports/features/output-store.ts'
 
 /** Cuts a page of `OutputStore.read` from the entries after its cursor. It needs at most `maxEntries` of them. */
 export function outputPageOf<TEntry extends OutputEntry>(

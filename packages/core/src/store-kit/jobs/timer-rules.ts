@@ -1,7 +1,7 @@
 /* The decisions about timers that every store makes in the same way. Times are milliseconds since the epoch. */
 import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
-import type { FireOptions, TimerCall, TimerSeries, UnstartedRow } from '../../ports/timer-store.ts'
+import type { FireOptions, TimerCall, TimerSeries, UnstartedRow } from '../../ports/features/timer-store.ts'
 
 /** The members of a timer that decide when it fires. */
 export interface TimerTimes {

@@ -1,15 +1,15 @@
 /* The decisions about workflows that every store makes in the same way. */
 import { isAbortedStep } from '../../api/jobs/job-rules.ts'
-import type { ServiceInstance } from '../../ports/instance-registry.ts'
-import type { JobRecord } from '../../ports/job-store.ts'
-import type { StepRecord } from '../../ports/step-record.ts'
+import type { ServiceInstance } from '../../ports/runtime/instance-registry.ts'
+import type { JobRecord } from '../../ports/features/job-store.ts'
+import type { StepRecord } from '../../ports/features/step-record.ts'
 import type {
   AcceptedPayload,
   OpenedJob,
   RepairedPath,
   WorkflowOpening,
   WorkflowTerms,
-} from '../../ports/workflow-lifetime.ts'
+} from '../../ports/features/workflow-lifetime.ts'
 
 /** What a store keeps of a job that a workflow has begun. */
 export interface WorkflowRecord {

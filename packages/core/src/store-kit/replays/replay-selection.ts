@@ -4,7 +4,7 @@ import { forwardedCopy, lineageOfRow } from '../../api/messages/group-copy.ts'
 import type { NewMessage, StoredMessage } from '../../api/messages/new-message.ts'
 import { receiverTopic, streamTopic } from '../../api/messages/stream-topic.ts'
 import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
-import type { ReplayFilter } from '../../ports/replay-store.ts'
+import type { ReplayFilter } from '../../ports/operations/replay-store.ts'
 import type { SurveyedMessages } from './replay-survey.ts'
 
 /** What a replay needs to know about a stored message. */

@@ -1,5 +1,5 @@
 import { receiverTopic } from '../../api/messages/stream-topic.ts'
-import type { ReplayOmission, ReplaySpan, ReplaySurvey } from '../../ports/replay-store.ts'
+import type { ReplayOmission, ReplaySpan, ReplaySurvey } from '../../ports/operations/replay-store.ts'
 
 /** Messages that a replay treats alike. */
 export interface SurveyedMessages extends ReplaySpan {

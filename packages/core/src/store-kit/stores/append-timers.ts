@@ -2,7 +2,7 @@ import { isLiteBusError, type LiteBusError } from '../../api/errors/litebus-erro
 import { uuidV7 } from '../../util/ids/uuid.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import type { Failure } from '../../policies/failure.ts'
-import type { FireOptions } from '../../ports/timer-store.ts'
+import type { FireOptions } from '../../ports/features/timer-store.ts'
 
 /** The inbox, within the transaction that fires timers. */
 interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {

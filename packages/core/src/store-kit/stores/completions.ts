@@ -1,5 +1,5 @@
-import type { Completion, Lease } from '../../ports/lease.ts'
-import type { MessageLeaser } from '../../ports/message-store.ts'
+import type { Completion, Lease } from '../../ports/queue/lease.ts'
+import type { MessageLeaser } from '../../ports/queue/message-store.ts'
 
 /** A lease together with what is to be stored with its success. */
 export type CompletedLease = Lease & Completion

@@ -1,5 +1,5 @@
 import type { Axis } from '../../api/messages/message-state.ts'
-import type { ControlChange, ControlLog } from '../../ports/control-store.ts'
+import type { ControlChange, ControlLog } from '../../ports/operations/control-store.ts'
 import { coalesce } from '../../util/time/shared-polling.ts'
 
 /** How long a store keeps a pause or resume that a later one has replaced. */

@@ -1,5 +1,5 @@
 import { ArgumentError } from '../../api/errors/errors.ts'
-import type { RetentionRequest } from '../../ports/message-query.ts'
+import type { RetentionRequest } from '../../ports/operations/message-query.ts'
 import { readRetention } from './administration-arguments.ts'
 import { isStorableText, storeLimits } from '../../api/messages/storable.ts'
 

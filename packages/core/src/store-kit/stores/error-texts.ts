@@ -1,4 +1,4 @@
-import type { ErrorCount } from '../../ports/dead-letter-query.ts'
+import type { ErrorCount } from '../../ports/operations/dead-letter-query.ts'
 
 /** Matches a status code with its keyword. JavaScript and PostgreSQL read this pattern alike. */
 export const statusCodePattern: string = String.raw`(?:status|code|http|answered|returned):? \d{3}(?![\w-])`

@@ -1,6 +1,6 @@
-import type { GroupCounts, QueueStatistics } from '../../ports/message-query.ts'
-import type { MessageAdministration } from '../../ports/message-store.ts'
-import type { SharedChores } from '../../ports/shared-chores.ts'
+import type { GroupCounts, QueueStatistics } from '../../ports/operations/message-query.ts'
+import type { MessageAdministration } from '../../ports/queue/message-store.ts'
+import type { SharedChores } from '../../ports/runtime/shared-chores.ts'
 
 /** A store counts up to this many unfinished messages exactly. It may estimate a longer backlog. */
 export const exactlyCounted = 10_000

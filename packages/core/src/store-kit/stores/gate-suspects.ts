@@ -1,7 +1,7 @@
 import type { Axis } from '../../api/messages/message-state.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { Lease, LeaseBatch, LeaseRequest } from '../../ports/lease.ts'
-import type { MessageLeaser } from '../../ports/message-store.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { Lease, LeaseBatch, LeaseRequest } from '../../ports/queue/lease.ts'
+import type { MessageLeaser } from '../../ports/queue/message-store.ts'
 import { assertLeaseRequest, claimantOf } from './lease-request.ts'
 import type { SuspectGate } from './suspect-gate.ts'
 

@@ -12,8 +12,8 @@ import type {
   TenantLimit,
   TenantLimits,
   LeaseBatch,
-} from '../../ports/lease.ts'
-import type { ProcessorLimits } from '../../ports/processor-report.ts'
+} from '../../ports/queue/lease.ts'
+import type { ProcessorLimits } from '../../ports/runtime/processor-report.ts'
 
 /** Defaults of a `LeaseRequest`. */
 export const leaseRequestDefaults: {

@@ -1,6 +1,6 @@
 /* The arithmetic of the counters in a `LimitStore`, for the storages and the bus. */
-import type { RateLimit } from '../../ports/lease.ts'
-import type { Charge, LimitCounter, LimitHold } from '../../ports/limit-store.ts'
+import type { RateLimit } from '../../ports/queue/lease.ts'
+import type { Charge, LimitCounter, LimitHold } from '../../ports/features/limit-store.ts'
 import { burstOf } from './lease-request.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { Axis } from '../../api/messages/message-state.ts'
 import { definedOptions } from '../../util/options/defined-options.ts'
-import type { MessageRecord } from '../../ports/message-query.ts'
-import type { MessageSummary } from '../../ports/message-summary.ts'
+import type { MessageRecord } from '../../ports/operations/message-query.ts'
+import type { MessageSummary } from '../../ports/operations/message-summary.ts'
 
 /** A record without its payload and headers. `bytes` is the size of the body, which need not be loaded. */
 export function summaryOf(axis: Axis, record: MessageRecord, bytes: number): MessageSummary {

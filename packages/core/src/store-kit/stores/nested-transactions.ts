@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError } from '../../api/errors/errors.ts'
 import { TransactionEndedError } from '../../api/errors/transaction-ended.ts'
-import type { Clock, Timer } from '../../ports/clock.ts'
+import type { Clock, Timer } from '../../ports/runtime/clock.ts'
 
 /** An open savepoint. Like its creation, both methods take effect after the statements that were already sent. */
 export interface Savepoint {

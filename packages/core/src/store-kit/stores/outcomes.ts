@@ -1,5 +1,5 @@
 import type { MessageState } from '../../api/messages/message-state.ts'
-import type { MessageOutcome, MessageSummary } from '../../ports/message-summary.ts'
+import type { MessageOutcome, MessageSummary } from '../../ports/operations/message-summary.ts'
 import { cancelledByOperator } from './work-rules.ts'
 
 /** The states that a message with each outcome can have. */

@@ -1,5 +1,5 @@
 import { priorities, type Priority } from '../../api/messages/priority.ts'
-import type { LeaseBatch, LeaseRequest } from '../../ports/lease.ts'
+import type { LeaseBatch, LeaseRequest } from '../../ports/queue/lease.ts'
 import { claimantOf } from './lease-request.ts'
 
 /** Its multiples spread evenly without a period. A fixed cycle could fall in step with a tenant's limit, and always miss it. */

@@ -1,6 +1,6 @@
-import type { Clock } from '../../ports/clock.ts'
-import type { SharedChores } from '../../ports/shared-chores.ts'
-import type { Telemetry } from '../../ports/telemetry.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { SharedChores } from '../../ports/runtime/shared-chores.ts'
+import type { Telemetry } from '../../ports/runtime/telemetry.ts'
 import { unrecordedWhile } from '../../util/telemetry/unrecorded.ts'
 import { sleep } from '../../util/time/waits.ts'
 

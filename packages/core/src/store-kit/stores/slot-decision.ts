@@ -1,6 +1,6 @@
 import { IdempotencyConflictError, type ConflictingSlot } from '../../api/errors/slot-errors.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
-import type { StoredReceipt } from '../../ports/message-store.ts'
+import type { StoredReceipt } from '../../ports/queue/message-store.ts'
 
 /** A stored message with the same id or idempotency key as a new one. */
 export interface KnownMessage {

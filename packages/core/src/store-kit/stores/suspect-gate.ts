@@ -1,7 +1,7 @@
 import type { Axis } from '../../api/messages/message-state.ts'
 import { optional, type DefaultedRule, type OptionShape } from '../../util/options/option-rules.ts'
 import { withDefaults } from '../../util/options/read-options.ts'
-import type { Lease } from '../../ports/lease.ts'
+import type { Lease } from '../../ports/queue/lease.ts'
 
 /**
  * What a store may lease now:

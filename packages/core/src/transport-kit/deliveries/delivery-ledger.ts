@@ -1,6 +1,6 @@
 import type { Mutable } from '../../util/options/mutable.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { Delivery, ReturnOptions, SettlementResult } from '../../ports/delivery.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { Delivery, ReturnOptions, SettlementResult } from '../../ports/transport/delivery.ts'
 import { sleep } from '../../util/time/waits.ts'
 import { createLinkedList, type ListEntry } from '../../util/collections/linked-list.ts'
 import { createSettlementAuthority, type SettlementAuthority } from './settlement-authority.ts'

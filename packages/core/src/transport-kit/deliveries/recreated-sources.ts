@@ -1,5 +1,5 @@
-import type { Clock } from '../../ports/clock.ts'
-import type { Finding } from '../../ports/instance-registry.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { Finding } from '../../ports/runtime/instance-registry.ts'
 
 /** A subscriber cannot see the replay that restores its messages, so it reports their loss for a fixed time. */
 const reportMs = 3_600_000

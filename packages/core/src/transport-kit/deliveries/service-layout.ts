@@ -1,6 +1,10 @@
 import { TopologyMismatchError } from '../../api/errors/errors.ts'
-import type { Finding } from '../../ports/instance-registry.ts'
-import type { ServiceDescription, ServiceTopology, TopologyResource } from '../../ports/service-topology.ts'
+import type { Finding } from '../../ports/runtime/instance-registry.ts'
+import type {
+  ServiceDescription,
+  ServiceTopology,
+  TopologyResource,
+} from '../../ports/transport/service-topology.ts'
 
 /** How a broker names the objects of services. Deployed systems depend on these names, so they never change. */
 export interface ServiceNames {

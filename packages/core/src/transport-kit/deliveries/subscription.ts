@@ -10,11 +10,16 @@ import {
   resolveReconnect,
   type BackoffOptions,
 } from '../../policies/backoff.ts'
-import type { Clock, Timer } from '../../ports/clock.ts'
-import type { Delivery } from '../../ports/delivery.ts'
+import type { Clock, Timer } from '../../ports/runtime/clock.ts'
+import type { Delivery } from '../../ports/transport/delivery.ts'
 import { isolateSubscriber } from '../../util/logging/isolate-subscriber.ts'
-import type { LogFields, Logger } from '../../ports/logger.ts'
-import type { StopReport, SubscribeOptions, Subscription, SubscriptionState } from '../../ports/transport.ts'
+import type { LogFields, Logger } from '../../ports/runtime/logger.ts'
+import type {
+  StopReport,
+  SubscribeOptions,
+  Subscription,
+  SubscriptionState,
+} from '../../ports/transport/transport.ts'
 import { createDeadline } from '../../util/time/deadline.ts'
 import { sleep, untilAborted, withTimeout, withTimeoutOr } from '../../util/time/waits.ts'
 import {

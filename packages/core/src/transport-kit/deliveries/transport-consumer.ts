@@ -8,9 +8,9 @@ import {
   type OptionShape,
 } from '../../util/options/option-rules.ts'
 import { rangeFaults, resolveOptions, withDefaults } from '../../util/options/read-options.ts'
-import type { Delivery } from '../../ports/delivery.ts'
+import type { Delivery } from '../../ports/transport/delivery.ts'
 import type { SubscriberEvents } from '../../util/logging/isolate-subscriber.ts'
-import type { SubscribeOptions, Subscription, TransportConsumer } from '../../ports/transport.ts'
+import type { SubscribeOptions, Subscription, TransportConsumer } from '../../ports/transport/transport.ts'
 import type { ManagedSubscription } from './subscription.ts'
 
 /** The consuming side of a transport; closed with the transport. */

@@ -1,4 +1,4 @@
-import type { OutboundMessage } from '../../ports/transport-message.ts'
+import type { OutboundMessage } from '../../ports/transport/transport-message.ts'
 
 /**
  * Whether a message's fields have the right types, since untyped callers can pass anything. Transports check this

@@ -1,6 +1,6 @@
 import type { Failure } from '../../policies/failure.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { PublishOutcome } from '../../ports/transport.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { PublishOutcome } from '../../ports/transport/transport.ts'
 import { publishFailures } from './publish-failures.ts'
 
 /** A message that awaits its outcome. A class, because one is allocated per message. */

@@ -1,5 +1,5 @@
-import type { OutboundMessage } from '../../ports/transport-message.ts'
-import type { PublishOutcome } from '../../ports/transport.ts'
+import type { OutboundMessage } from '../../ports/transport/transport-message.ts'
+import type { PublishOutcome } from '../../ports/transport/transport.ts'
 import { publishFailures } from './publish-failures.ts'
 
 /**

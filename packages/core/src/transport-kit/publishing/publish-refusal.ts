@@ -1,6 +1,6 @@
 import type { Failure } from '../../policies/failure.ts'
-import type { OutboundMessage } from '../../ports/transport-message.ts'
-import type { TransportCapabilities } from '../../ports/transport.ts'
+import type { OutboundMessage } from '../../ports/transport/transport-message.ts'
+import type { TransportCapabilities } from '../../ports/transport/transport.ts'
 import { hasMessageShape } from './has-message-shape.ts'
 import { publishFailures } from './publish-failures.ts'
 

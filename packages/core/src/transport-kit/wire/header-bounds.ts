@@ -1,5 +1,5 @@
 import { InboxIngressError } from '../../api/errors/errors.ts'
-import type { Headers, HeaderValue } from '../../ports/transport-message.ts'
+import type { Headers, HeaderValue } from '../../ports/transport/transport-message.ts'
 import { isBrokerHeader, isListedHeader } from './header-names.ts'
 import { isDate } from '../../util/time/is-date.ts'
 

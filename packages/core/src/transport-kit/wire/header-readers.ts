@@ -1,5 +1,5 @@
 import { FormatError } from '../../api/errors/errors.ts'
-import type { Headers, HeaderValue } from '../../ports/transport-message.ts'
+import type { Headers, HeaderValue } from '../../ports/transport/transport-message.ts'
 import { isDate } from '../../util/time/is-date.ts'
 
 const decoder = new TextDecoder('utf-8', { fatal: true })

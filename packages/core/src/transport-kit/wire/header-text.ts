@@ -1,4 +1,4 @@
-import type { HeaderValue } from '../../ports/transport-message.ts'
+import type { HeaderValue } from '../../ports/transport/transport-message.ts'
 import { textOf } from './header-readers.ts'
 
 /**

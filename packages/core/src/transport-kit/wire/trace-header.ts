@@ -1,6 +1,6 @@
 import { isStorableText } from '../../api/messages/storable.ts'
 import type { TraceContext } from '../../api/messages/trace-context.ts'
-import type { Headers } from '../../ports/transport-message.ts'
+import type { Headers } from '../../ports/transport/transport-message.ts'
 import { readLenientText } from './header-readers.ts'
 import { wireHeaders } from './header-names.ts'
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
-import type { TimerKey } from '../../ports/timer-store.ts'
+import type { TimerKey } from '../../ports/features/timer-store.ts'
 import { onRollback } from './rollbacks.ts'
 import { nameUuids } from './uuid.ts'
 import { executionOf } from '../../execution/execution.ts'

@@ -1,5 +1,5 @@
 /* Lets a storage or transport that was given no logger use the logger of its bus, which is created after it. */
-import type { Logger } from '../../ports/logger.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
 import { processWide } from '../process/process-wide.ts'
 import { isolateLogger } from './isolate.ts'
 import { consoleLogger } from './loggers.ts'

@@ -1,9 +1,9 @@
 import { transportInstruments } from '../telemetry/instruments.ts'
 import type { Failure } from '../../policies/failure.ts'
 import { createBoundedLines } from './summarizing-throttle.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { LogFields, Logger } from '../../ports/logger.ts'
-import type { InstrumentId, Telemetry, TelemetryScope } from '../../ports/telemetry.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { LogFields, Logger } from '../../ports/runtime/logger.ts'
+import type { InstrumentId, Telemetry, TelemetryScope } from '../../ports/runtime/telemetry.ts'
 
 /**
  * How the library gave up on a message: `discarded` (removed from its source without a copy), `deadLettered` (kept

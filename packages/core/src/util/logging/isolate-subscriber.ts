@@ -1,7 +1,7 @@
 import { errorFields } from '../../api/errors/error-type.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
-import type { Logger } from '../../ports/logger.ts'
-import type { SubscribeOptions } from '../../ports/transport.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
+import type { SubscribeOptions } from '../../ports/transport/transport.ts'
 
 /** The callbacks of a subscribe request, without its settings. */
 export type SubscriberEvents = Required<Pick<SubscribeOptions, 'onFailure' | 'onRevoked' | 'onStateChange'>>

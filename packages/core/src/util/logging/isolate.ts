@@ -1,8 +1,8 @@
 import { errorType } from '../../api/errors/error-type.ts'
-import type { Logger } from '../../ports/logger.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
 import { silentLogger } from './loggers.ts'
 import { ignoreRejection } from '../time/ignore-rejection.ts'
-import type { Span, Telemetry } from '../../ports/telemetry.ts'
+import type { Span, Telemetry } from '../../ports/runtime/telemetry.ts'
 import { noTelemetry } from '../telemetry/no-telemetry.ts'
 
 /** Runs application code whose failure must not affect the caller: a throw or rejection is reported once. */

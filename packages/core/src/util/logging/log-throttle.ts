@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports/clock.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
 
 /**
  * Records an event of a kind. Returns 0 if its log line is to be suppressed. Otherwise returns the number of events

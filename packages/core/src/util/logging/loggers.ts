@@ -1,4 +1,4 @@
-import type { Logger } from '../../ports/logger.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
 import { processWide } from '../process/process-wide.ts'
 
 /** Escapes what `JSON.stringify` leaves: C1 controls, line separators and changes of text direction. */

@@ -1,4 +1,4 @@
-import type { Logger } from '../../ports/logger.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
 
 /** A private part of an SDK that an adapter uses. */
 interface SdkInternal {

@@ -2,10 +2,10 @@ import { errorFields } from '../../api/errors/error-type.ts'
 import { unrecorded } from '../telemetry/unrecorded.ts'
 import { untilAborted } from '../time/waits.ts'
 import { absenceOf } from './startup-outage.ts'
-import type { Clock } from '../../ports/clock.ts'
-import type { Logger } from '../../ports/logger.ts'
-import type { Telemetry } from '../../ports/telemetry.ts'
-import type { Transport } from '../../ports/transport.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
+import type { Logger } from '../../ports/runtime/logger.ts'
+import type { Telemetry } from '../../ports/runtime/telemetry.ts'
+import type { Transport } from '../../ports/transport/transport.ts'
 
 /** Options of {@link reportMissingBroker}. */
 interface MissingBrokerOptions {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../ports/clock.ts'
+import type { Clock, Timer } from '../../ports/runtime/clock.ts'
 
 /** Rate-limits log lines, so that a flood of events cannot flood the log. */
 export interface BoundedLines {

@@ -1,4 +1,4 @@
-import type { Span, Telemetry } from '../../ports/telemetry.ts'
+import type { Span, Telemetry } from '../../ports/runtime/telemetry.ts'
 import { processWide } from '../process/process-wide.ts'
 
 const idleSpan: Span = Object.freeze({

@@ -1,4 +1,4 @@
-import type { Telemetry } from '../../ports/telemetry.ts'
+import type { Telemetry } from '../../ports/runtime/telemetry.ts'
 
 /**
  * Runs `work` so that other instrumentations, such as that of a database driver, do not record its calls. If the

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../ports/clock.ts'
+import type { Clock, Timer } from '../../ports/runtime/clock.ts'
 
 /** A deadline that can be shortened but never extended. */
 export interface Deadline {

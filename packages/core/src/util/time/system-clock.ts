@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports/clock.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
 
 /** The system clock. */
 export const systemClock: Clock = Object.freeze({

@@ -1,5 +1,5 @@
 /* Functions that wait for a promise, but no longer than a timeout or an abort signal allows. */
-import type { Clock } from '../../ports/clock.ts'
+import type { Clock } from '../../ports/runtime/clock.ts'
 
 /** Limits a wait. */
 export interface Timeout {

@@ -1,5 +1,5 @@
-import type { Priority } from '../api/messages/priority.ts'
-import type { Lease, TenantLimit } from './lease.ts'
+import type { Priority } from '../../api/messages/priority.ts'
+import type { Lease, TenantLimit } from '../queue/lease.ts'
 
 /** What a group, or one key in it, has used of its limits. Lease calls and steps share these counters. */
 export interface LimitCounter {

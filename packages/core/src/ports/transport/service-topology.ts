@@ -1,4 +1,4 @@
-import type { Finding } from './instance-registry.ts'
+import type { Finding } from '../runtime/instance-registry.ts'
 
 /** What a service needs from a broker. */
 export interface ServiceDescription {

@@ -1,4 +1,4 @@
-import type { Lease } from './lease.ts'
+import type { Lease } from '../queue/lease.ts'
 import type { WorkflowLifetime } from './workflow-lifetime.ts'
 
 /** A signal on its way to a job. */

@@ -1,5 +1,5 @@
 import type { SettleResult } from './lease.ts'
-import type { RetentionRequest } from './message-query.ts'
+import type { RetentionRequest } from '../operations/message-query.ts'
 
 /** The result of claiming a key. */
 export interface DedupClaim {

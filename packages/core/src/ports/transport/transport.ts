@@ -1,8 +1,8 @@
 import type { ServiceDescription, ServiceTopology } from './service-topology.ts'
-import type { Failure } from '../policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutboundMessage } from './transport-message.ts'
-import type { Logger } from './logger.ts'
+import type { Logger } from '../runtime/logger.ts'
 
 /** The capabilities of a destination. Tests, documentation and validation rely on this data alone. */
 export interface TransportCapabilities {

@@ -1,5 +1,5 @@
-import type { MessageState } from '../api/messages/message-state.ts'
-import type { FailureRecord, Lease } from './lease.ts'
+import type { MessageState } from '../../api/messages/message-state.ts'
+import type { FailureRecord, Lease } from '../queue/lease.ts'
 
 /** What an inbox knows about the course of one row. */
 export interface JobRecord {

@@ -1,4 +1,4 @@
-import type { FailureRecord } from './lease.ts'
+import type { FailureRecord } from '../queue/lease.ts'
 import type { MessageRecord } from './message-query.ts'
 
 /** What the dead letters of one group have in common. */

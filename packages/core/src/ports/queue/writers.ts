@@ -3,10 +3,10 @@ import type {
   MessageContract,
   Payload,
   PayloadOf,
-} from '../api/contracts/message-contract.ts'
-import type { HandlerIdentity } from '../api/handlers/handler-context.ts'
-import type { Idempotency, MessageMetadata, Visibility } from '../api/messages/new-message.ts'
-import type { TraceContext } from '../api/messages/trace-context.ts'
+} from '../../api/contracts/message-contract.ts'
+import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
+import type { Idempotency, MessageMetadata, Visibility } from '../../api/messages/new-message.ts'
+import type { TraceContext } from '../../api/messages/trace-context.ts'
 
 /** Options of one write, common to inbox and outbox. */
 export interface WriteOptions extends Omit<

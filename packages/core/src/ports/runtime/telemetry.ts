@@ -1,4 +1,4 @@
-import type { TraceContext } from '../api/messages/trace-context.ts'
+import type { TraceContext } from '../../api/messages/trace-context.ts'
 
 /** Attributes of a measurement or span. */
 export type TelemetryAttributes = Readonly<Record<string, string | number | boolean>>

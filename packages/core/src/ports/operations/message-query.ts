@@ -1,6 +1,6 @@
-import type { MessageState } from '../api/messages/message-state.ts'
-import type { StoredMessage } from '../api/messages/new-message.ts'
-import type { FailureRecord } from './lease.ts'
+import type { MessageState } from '../../api/messages/message-state.ts'
+import type { StoredMessage } from '../../api/messages/new-message.ts'
+import type { FailureRecord } from '../queue/lease.ts'
 
 /** An operator's message filter. All given fields must match; times refer to creation. */
 export interface MessageFilter {

@@ -1,5 +1,5 @@
-import type { NewMessage, Visibility } from '../api/messages/new-message.ts'
-import type { EndedElsewhere } from './message-query.ts'
+import type { NewMessage, Visibility } from '../../api/messages/new-message.ts'
+import type { EndedElsewhere } from '../operations/message-query.ts'
 
 /** Identifies a timer. */
 export interface TimerKey {

@@ -1,4 +1,4 @@
-import type { StreamNotes } from './stream-notes.ts'
+import type { StreamNotes } from '../features/stream-notes.ts'
 
 /** A handler group gets the messages of a contract. */
 export interface GroupSubscription {

@@ -1,7 +1,7 @@
-import type { Hold } from '../api/handlers/handler-result.ts'
-import type { Axis } from '../api/messages/message-state.ts'
-import type { LimitOverride } from './control-store.ts'
-import type { RateLimit, TenantLimits } from './lease.ts'
+import type { Hold } from '../../api/handlers/handler-result.ts'
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { LimitOverride } from '../operations/control-store.ts'
+import type { RateLimit, TenantLimits } from '../queue/lease.ts'
 
 /** The options that limit a group. */
 export interface ProcessorLimits {

@@ -1,4 +1,4 @@
-import type { Lease } from './lease.ts'
+import type { Lease } from '../queue/lease.ts'
 
 /** Some consecutive values of one step of a job, or the reset of that step. */
 export interface OutputEntry {

@@ -1,5 +1,5 @@
-import type { NewMessage, StoredMessage } from '../api/messages/new-message.ts'
-import type { Listed, ListRange } from './list-range.ts'
+import type { NewMessage, StoredMessage } from '../../api/messages/new-message.ts'
+import type { Listed, ListRange } from '../operations/list-range.ts'
 
 /** Identifies an instance of a saga. */
 export interface SagaKey {

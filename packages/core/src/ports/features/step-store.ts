@@ -1,4 +1,4 @@
-import type { Lease, SettleResult } from './lease.ts'
+import type { Lease, SettleResult } from '../queue/lease.ts'
 import type { CurrentStep, StepRecord } from './step-record.ts'
 import type { WorkflowStore } from './workflow-store.ts'
 

@@ -1,7 +1,7 @@
-import type { ContractSelector } from './lease.ts'
+import type { ContractSelector } from '../queue/lease.ts'
 import type { GroupSubscription } from './service-store.ts'
 import type { ProcessorReport, StepLimitReport } from './processor-report.ts'
-import type { WorkflowTerms } from './workflow-lifetime.ts'
+import type { WorkflowTerms } from '../features/workflow-lifetime.ts'
 
 /** A problem with an installation. */
 export interface Finding {

@@ -1,4 +1,4 @@
-import type { Lease, SettleResult } from './lease.ts'
+import type { Lease, SettleResult } from '../queue/lease.ts'
 import type { StepRecord } from './step-record.ts'
 
 /** The options of a workflow that a store records for each of its jobs. An absent one was not chosen. */

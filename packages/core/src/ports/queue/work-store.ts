@@ -1,12 +1,12 @@
-import type { Axis, MessageState } from '../api/messages/message-state.ts'
-import type { StoredMessage } from '../api/messages/new-message.ts'
-import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
+import type { Axis, MessageState } from '../../api/messages/message-state.ts'
+import type { StoredMessage } from '../../api/messages/new-message.ts'
+import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from '../operations/erasure.ts'
 import type { FailureRecord } from './lease.ts'
-import type { Listed, ListPosition, ListRange, PartialList } from './list-range.ts'
-import type { MessageOutcome, MessageSummary } from './message-summary.ts'
-import type { SagaKey, SagaRecord } from './saga-store.ts'
-import type { TimerKey } from './timer-store.ts'
-import type { NewSignal, SignalOutcome } from './workflow-store.ts'
+import type { Listed, ListPosition, ListRange, PartialList } from '../operations/list-range.ts'
+import type { MessageOutcome, MessageSummary } from '../operations/message-summary.ts'
+import type { SagaKey, SagaRecord } from '../features/saga-store.ts'
+import type { TimerKey } from '../features/timer-store.ts'
+import type { NewSignal, SignalOutcome } from '../features/workflow-store.ts'
 
 /** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {

@@ -1,5 +1,5 @@
-import type { Axis } from '../api/messages/message-state.ts'
-import type { RateLimit } from './lease.ts'
+import type { Axis } from '../../api/messages/message-state.ts'
+import type { RateLimit } from '../queue/lease.ts'
 import type { Listed, ListRange } from './list-range.ts'
 
 /** The state that an operator has requested for a processor. Processors treat `draining` as `paused`. */

@@ -1,7 +1,7 @@
-import type { Priority } from '../api/messages/priority.ts'
-import type { Axis, MessageState } from '../api/messages/message-state.ts'
-import type { FailureRecord } from './lease.ts'
-import type { CurrentStep } from './step-record.ts'
+import type { Priority } from '../../api/messages/priority.ts'
+import type { Axis, MessageState } from '../../api/messages/message-state.ts'
+import type { FailureRecord } from '../queue/lease.ts'
+import type { CurrentStep } from '../features/step-record.ts'
 
 /**
  * How a message has ended. Each ended message has exactly one outcome. Minor releases may add values.
