@@ -59,9 +59,11 @@ async function compareEnqueue(
     run: () => inTransactions(pool, { count, kind, write }),
   })
   return await compare(
-    side(`enqueue, ${kind}`, (client, body) =>
-      outbox.enqueue(contract, undefined, { transaction: client, body, bodyIsValidated: true }),
-    ),
+    side(`enqueue, ${kind}`, (client, body) => {
+      // As in an ingress, the body is not decoded again.
+      const options = { transaction: client, body, bodyIsValidated: true }
+      return outbox.enqueue(contract, undefined, options)
+    }),
     side(`bare insert, ${kind}`, (client, body) =>
       client.query('insert into bare (id, contract, body) values ($1, $2, $3)', [
         crypto.randomUUID(),

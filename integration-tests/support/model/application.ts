@@ -1,14 +1,13 @@
 /* The application under test: one bus, whose requests and handlers follow a history and write to the journal. */
 import { randomUUID } from 'node:crypto'
 import { createBus, publishBatch, sendBatch, type MessageBus } from '@litebus/bus'
-import type { BusContext, Transport } from '@litebus/core'
-import type { Gate } from './gate.ts'
+import type { Environment, Host, Place } from './environment.ts'
 import { groupsOf, handlerOf } from './handlers.ts'
 import { contractOf, isEvent } from './contracts.ts'
-import { triggerKeys, type Operation, type Script, type Send } from './history.ts'
+import { triggerKeys, type Operation, type Send } from './history.ts'
 import { visitPartsOf } from './incidents/visits.ts'
 import { hasJobs, reactionsOf } from './jobs.ts'
-import type { Call, Journal, Scope, Subscriber } from './journal.ts'
+import type { Call } from './journal.ts'
 import { loanPartsOf } from './loans/saga.ts'
 import { openService, tenantOf } from './partitions.ts'
 import { SimulatedProcess } from './process.ts'
@@ -17,55 +16,14 @@ import { sagaPartsOf } from './sagas.ts'
 import { scriptOf, setTimer } from './timers.ts'
 import { tripGroupsOf, tripHandlersOf } from './trips/handlers.ts'
 import { errandPartsOf } from './workers/errands.ts'
-import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
 import { isDeadlock } from './errors.ts'
 import { middlewareOf, recordLeases, recordWarnings } from './wrappers.ts'
 
-/** What all instances share. */
-export interface Environment {
-  readonly world: World
-  readonly journal: Journal
-  readonly gate: Gate
-  /** The labels of the crashes and failed tries that have happened. Each happens once. */
-  readonly spent: Set<string>
-  readonly services: readonly string[]
-  /** By label. The label travels in a header, so that different senders write equal bodies. */
-  readonly scripts: Map<
-    string,
-    Script & { readonly messageId: string; readonly failed: Map<Subscriber, number> }
-  >
-  readonly random: () => number
-  /** The generation of keys with which an instance starts. */
-  keys: number | undefined
-  /** The encryption keys that cannot be fetched. */
-  readonly lostKeys: Set<string>
-  readonly connect: (service: string, process?: SimulatedProcess) => Transport | undefined
-}
-
-/** Where an operation runs. */
-interface Place {
-  readonly label: string
-  /** With partitions, the tenant of the request. It is chosen unless this member is present. */
-  readonly tenantId?: string | undefined
-  readonly scope?: Scope | undefined
-  readonly transaction?: unknown
-  readonly context?: BusContext | undefined
-  /** The request has been made before: only its messages with an identity are sent again. */
-  readonly isRepeat?: boolean
-  readonly skipsTransactions?: boolean
-  /** How often the handler has postponed its message. Each time, its calls for timers start anew. */
-  readonly round?: number
-  /** The run of a handler, with the timers that it has set so far and those that its script cancels. */
-  readonly run?: { readonly id: number; readonly set: Set<string>; readonly cancels: readonly string[] }
-  /** In an independent transaction, a change of a timer or row could wait for the transaction around it. */
-  readonly skipsLocks?: boolean
-}
-
 const delayMs = 1500
 const scripted = new Error('scripted')
 
-export class Instance {
+export class Instance implements Host {
   readonly bus: MessageBus<unknown>
   readonly process: SimulatedProcess
   readonly release: Release

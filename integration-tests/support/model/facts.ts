@@ -1,5 +1,6 @@
 /* What follows from a journal, for all rules. This file must import nothing from the packages. */
-import type { Call, Journal, Run, Scope, Span, Subscriber } from './journal.ts'
+import type { Call, Journal, Run, Scope, Subscriber } from './journal.ts'
+import type { Span } from './observations.ts'
 
 export type Facts = ReturnType<typeof factsOf>
 export const rootOf = (scope: Scope): Scope => (scope.parent === undefined ? scope : rootOf(scope.parent))

@@ -11,7 +11,7 @@ import {
   type HandlerContext,
   type HandlerResult,
 } from '@litebus/core'
-import type { Environment, Instance } from './application.ts'
+import type { Environment, Host } from './environment.ts'
 import { contractOf } from './contracts.ts'
 import type { Operation } from './history.ts'
 import { hasJobs, job } from './jobs.ts'
@@ -26,12 +26,7 @@ function cancelsOf(operations: readonly Operation[]): string[] {
   )
 }
 
-export function handlerOf(
-  instance: Instance,
-  environment: Environment,
-  subscriber: Subscriber,
-  group: string,
-) {
+export function handlerOf(instance: Host, environment: Environment, subscriber: Subscriber, group: string) {
   const { journal, world, scripts } = environment
   const begun = new WeakMap<object, { timeMs: number; scope: Scope }>()
   const starts = new WeakMap<object, number>()

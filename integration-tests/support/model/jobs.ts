@@ -1,7 +1,7 @@
 /* What a service with `jobs` does: it returns results, waits for and cancels jobs, and reacts to their failures. */
 import { jobOf } from '@litebus/bus'
 import { defineJob, defineTransactionalHandler, failureOf } from '@litebus/core'
-import type { Environment, Instance } from './application.ts'
+import type { Environment, Host } from './environment.ts'
 import type { Journal, SentJob } from './journal.ts'
 import type { Release } from './releases.ts'
 
@@ -30,7 +30,7 @@ export function reactionsOf(release: Release, { journal, world }: Environment) {
 
 /** Acts on one of the latest jobs. A wait continues in the background. */
 export async function useJob(
-  instance: Instance,
+  instance: Host,
   action: 'wait' | 'cancel',
   index: number,
   journal: Journal,
@@ -60,9 +60,9 @@ export async function useJob(
 }
 
 /** Records the state of each job after all work has finished. */
-export async function readFinalStates(instances: readonly Instance[], journal: Journal): Promise<void> {
+export async function readFinalStates(instances: readonly Host[], journal: Journal): Promise<void> {
   const read = async (sent: SentJob): Promise<void> => {
-    const { bus } = instances.find(({ release }) => release.service === sent.service) as Instance
+    const { bus } = instances.find(({ release }) => release.service === sent.service) as Host
     sent.answers.push({ ...(await jobOf(bus, job, sent.id).status()), start: Infinity })
   }
   await Promise.all(journal.jobs.map(read))

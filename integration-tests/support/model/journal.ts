@@ -1,6 +1,7 @@
 /* What the application saw during a history. The model judges nothing else. */
 import type { HandlerSpec, ServiceSpec } from './history.ts'
 import { IncidentJournal } from './incidents/journal.ts'
+import type { SagaMessage, Span } from './observations.ts'
 import { TripJournal } from './trips/journal.ts'
 import { LoanJournal } from './loans/journal.ts'
 import { WorkerJournal } from './workers/journal.ts'
@@ -10,12 +11,6 @@ export const permanentCodes = ['REJECTED_FOR_GOOD', 'RETRIED_FOR_GOOD']
 export const rawRollbackCode = 'INVALID_OPERATION'
 /** The default of a worker. */
 export const maxAttempts = 10
-
-/** Steps number all observations in the order in which they happened. `end` is infinite if it was not observed. */
-export interface Span {
-  readonly start: number
-  end: number
-}
 
 /** A `bus.transaction`, or the transaction of a handler. It writes its `start` as an application row. */
 export interface Scope extends Span {
@@ -105,12 +100,6 @@ export interface SentJob extends Pick<Call, 'label' | 'service' | 'scope'> {
   /** `start` is infinite for the state at the end. */
   readonly answers: { start: number; state: string; result?: unknown }[]
   cancelledAt?: number
-}
-
-export interface SagaMessage {
-  readonly key: string
-  readonly label: string
-  readonly action: string
 }
 
 /** A step of a saga. It writes `step` as an application row. */

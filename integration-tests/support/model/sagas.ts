@@ -1,9 +1,10 @@
 /* What a service with `saga` does. Each step writes an application row, and adds the row's number to the state. */
 import { defineContract, defineHandler, defineJob, postpone, reject } from '@litebus/core'
 import { defineSaga, readSaga, type LateContext, type SagaContext } from '@litebus/saga'
-import type { Environment, Instance } from './application.ts'
+import type { Environment, Host } from './environment.ts'
 import type { SagaAction } from './history.ts'
-import type { Journal, SagaMessage, SagaRun } from './journal.ts'
+import type { Journal, SagaRun } from './journal.ts'
+import type { SagaMessage } from './observations.ts'
 import { remotePartitions } from './partitions.ts'
 import type { Release } from './releases.ts'
 
@@ -83,12 +84,12 @@ export function sagaPartsOf(release: Release, { journal, world }: Environment) {
 }
 
 /** With partitions, the two instances of a service are in different ones. */
-const tenantOf = ({ storage }: Instance['bus'], key: string) =>
+const tenantOf = ({ storage }: Host['bus'], key: string) =>
   storage.partitions && { tenantId: remotePartitions[key.endsWith('0') ? 0 : 1] }
 
 /** Sends messages to one of the two instances of a service. */
 export async function useSaga(
-  { bus, release }: Instance,
+  { bus, release }: Host,
   actions: readonly SagaAction[],
   index: number,
   journal: Journal,
@@ -108,7 +109,7 @@ export async function useSaga(
 }
 
 /** Records the state of each instance after all work has finished. */
-export async function readSagaStates(instances: Iterable<Instance>, journal: Journal): Promise<void> {
+export async function readSagaStates(instances: Iterable<Host>, journal: Journal): Promise<void> {
   for (const { bus, release } of instances)
     for (const key of release.saga ? [`${release.service}0`, `${release.service}1`] : [])
       journal.sagaStates.set(

@@ -1,6 +1,7 @@
 /* The services of a history and their running instances. */
 import { seededRandom } from '../random/seeded-random.ts'
-import { Instance, type Environment } from './application.ts'
+import { Instance } from './application.ts'
+import type { Environment } from './environment.ts'
 import type { Broker } from './brokers.ts'
 import { Gate } from './gate.ts'
 import type { History, Operation } from './history.ts'

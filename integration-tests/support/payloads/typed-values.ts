@@ -3,7 +3,7 @@ import { registerClass } from '@litebus/core'
 import { fc } from '../random/fast-check.ts'
 
 /** A class like `Decimal`, whose state only its methods show. */
-export class Amount {
+class Amount {
   readonly #digits: string
   constructor(digits: string) {
     this.#digits = digits

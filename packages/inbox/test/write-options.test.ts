@@ -129,7 +129,8 @@ describe('received bytes', () => {
 
   it('that the caller has validated are not validated again', async () => {
     const { inbox } = bench()
-    const receipt = await inbox.accept(orderPlaced, order, { body: text('?'), bodyIsValidated: true })
+    const options = { body: text('?'), bodyIsValidated: true }
+    const receipt = await inbox.accept(orderPlaced, order, options)
     expect(receipt.outcome).toBe('accepted')
   })
 })

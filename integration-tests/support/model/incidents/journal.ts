@@ -1,4 +1,4 @@
-import type { Span } from '../journal.ts'
+import type { Span } from '../observations.ts'
 
 /** One run of a handler. It has taken effect if the application row `step` exists. */
 export interface VisitRun {

@@ -1,5 +1,6 @@
 /* What the runbooks in docs/operations promise. This file must import nothing from the packages. */
-import type { Journal, Span } from '../journal.ts'
+import type { Journal } from '../journal.ts'
+import type { Span } from '../observations.ts'
 
 const effectsIn = ({ incidents, committed }: Journal, { start, end }: Span) =>
   incidents.runs.filter(({ step }) => committed.has(step) && start < step && step < end)

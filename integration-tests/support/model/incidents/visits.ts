@@ -1,7 +1,7 @@
 /* The handlers of a service with `visits`. In `a`, a visit leads to a note and to reminders, and each of those to a bill for `b`. */
 import { defineContract, defineHandler, postpone } from '@litebus/core'
 import type { BusContext, MessageContract } from '@litebus/core'
-import type { Environment } from '../application.ts'
+import type { Environment } from '../environment.ts'
 import type { Release } from '../releases.ts'
 
 export interface Visit {

@@ -1,4 +1,4 @@
-import type { SagaMessage } from '../journal.ts'
+import type { SagaMessage } from '../observations.ts'
 
 /** It has committed if the application row `step` exists. */
 interface Written extends SagaMessage {

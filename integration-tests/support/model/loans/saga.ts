@@ -2,8 +2,8 @@
 import type { GroupOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, failureOf, postpone, reject } from '@litebus/core'
 import { defineSaga, type JobEnd, type LateContext } from '@litebus/saga'
-import type { Environment } from '../application.ts'
-import type { SagaMessage } from '../journal.ts'
+import type { Environment } from '../environment.ts'
+import type { SagaMessage } from '../observations.ts'
 import type { Release } from '../releases.ts'
 
 export const lentTo = (receiver: string) =>

@@ -2,7 +2,7 @@
 import { defineWorkflow, type WorkflowContext } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, postpone, StoreUnavailableError } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import type { Environment, Instance } from '../application.ts'
+import type { Environment, Host } from '../environment.ts'
 import type { TripAction } from '../history.ts'
 import type { Journal } from '../journal.ts'
 import type { Release } from '../releases.ts'
@@ -133,7 +133,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
 }
 
 /** Assembles the output of a trip as a page would, and records it if the trip succeeds. */
-async function watchTrip({ bus }: Instance, id: string, label: string, journal: Journal): Promise<void> {
+async function watchTrip({ bus }: Host, id: string, label: string, journal: Journal): Promise<void> {
   const steps = new Map<string, unknown[]>()
   for await (const event of bus.jobOf(trip, id).watch()) {
     if (event.type === 'reset') steps.delete(event.step)
@@ -144,9 +144,9 @@ async function watchTrip({ bus }: Instance, id: string, label: string, journal: 
 }
 
 /** Reads the output of each finished trip, after all work has ended. */
-export async function readFinalOutput(instances: readonly Instance[], journal: Journal): Promise<void> {
+export async function readFinalOutput(instances: readonly Host[], journal: Journal): Promise<void> {
   for (const { id, label, service } of journal.trips.sent) {
-    const instance = instances.find(({ release }) => release.service === service) as Instance
+    const instance = instances.find(({ release }) => release.service === service) as Host
     if ((await instance.bus.jobOf(trip, id).status()).state === 'succeeded')
       await watchTrip(instance, id, label, journal)
   }
@@ -154,7 +154,7 @@ export async function readFinalOutput(instances: readonly Instance[], journal: J
 
 /** Sends and watches a trip, or cancels the last one. */
 export async function useTrip(
-  instance: Instance,
+  instance: Host,
   action: TripAction,
   label: string,
   journal: Journal,

@@ -3,7 +3,7 @@ import { defineWorkflow } from '@litebus/bus'
 import { defineJob, postpone } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { createOperations } from '@litebus/operations'
-import type { Environment, Instance } from '../application.ts'
+import type { Environment, Host } from '../environment.ts'
 import type { SurveyAction } from '../history.ts'
 import type { Journal } from '../journal.ts'
 import { callMs, holdMs, hotelConcurrency } from './journal.ts'
@@ -45,7 +45,7 @@ export function surveyHandlerOf(service: string, group: string, { journal, world
 
 /** Sends a survey, or changes the limits of the hotels. */
 export async function useSurvey(
-  { bus, release: { service } }: Instance,
+  { bus, release: { service } }: Host,
   action: SurveyAction,
   label: string,
   { journal, world }: Environment,
@@ -66,7 +66,7 @@ export async function useSurvey(
 }
 
 /** Counts the tickets that are left after all work has ended. */
-export async function countTickets(instances: readonly Instance[], { trips }: Journal): Promise<void> {
+export async function countTickets(instances: readonly Host[], { trips }: Journal): Promise<void> {
   for (const { bus, release } of trips.surveys.length > 0 ? instances : [])
     if (release.trips) trips.ticketsLeft.push(await bus.storage.inbox.limits.countTickets('hotels', 100))
 }

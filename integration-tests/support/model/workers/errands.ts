@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { sendBatch, type GroupOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineTransactionalHandler, type MessageHandler } from '@litebus/core'
-import type { Environment, Instance } from '../application.ts'
+import type { Environment, Host } from '../environment.ts'
 import { errands, type Errand } from '../history.ts'
 import type { Release } from '../releases.ts'
 import { errandLimits, type ErrandRun } from './journal.ts'
@@ -62,7 +62,7 @@ export function errandPartsOf(release: Release, { journal, world }: Environment)
   return { handlers, groups }
 }
 
-export async function sendErrands({ bus }: Instance, kind: Errand): Promise<void> {
+export async function sendErrands({ bus }: Host, kind: Errand): Promise<void> {
   await sendBatch(
     bus,
     contractOf(kind),

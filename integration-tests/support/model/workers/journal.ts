@@ -1,5 +1,5 @@
 import type { Errand } from '../history.ts'
-import type { Span } from '../journal.ts'
+import type { Span } from '../observations.ts'
 
 /** The options of the errands. */
 export const errandLimits = {

@@ -1,7 +1,8 @@
 /* The rules of retry options and short-lived workers. This file must import nothing from the packages. */
 import { toleranceMs } from '../facts.ts'
 import type { Errand } from '../history.ts'
-import type { Journal, Span } from '../journal.ts'
+import type { Journal } from '../journal.ts'
+import type { Span } from '../observations.ts'
 import { errandLimits } from './journal.ts'
 
 const contains = ({ start, end }: Span, step: number): boolean => start < step && step < end

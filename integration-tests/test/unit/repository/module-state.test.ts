@@ -12,7 +12,7 @@ const ofOneCopy = [
   // Only the copy that has written it reads it.
   'bus/src/asyncapi/async-api-of.ts',
   'bus/src/send/step-sends.ts',
-  'bus/src/features/workflows/run/calling-attempt.ts',
+  'bus/src/features/workflows/engine/calling-attempt.ts',
   'cli/src/contracts/read-schema.ts',
   'core/src/api/errors/litebus-error.ts',
   'core/src/store-kit/stores/nested-transactions.ts',

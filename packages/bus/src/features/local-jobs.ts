@@ -5,7 +5,7 @@
 import { systemClock } from '@litebus/core'
 
 /** `ended` follows the commit of a success or dead letter. `left` stands for any other end of the lease, such as a retry. */
-export type JobHint = 'started' | 'ended' | 'left'
+type JobHint = 'started' | 'ended' | 'left'
 
 /** How long a parent stays for children of which none is running here, and how long it stays at most. */
 export const stayMs = { idle: 50, longest: 250 }

@@ -1,8 +1,13 @@
-import type { MessageStore } from '@litebus/core'
+import type { Clock, Logger, MessageStore } from '@litebus/core'
 import { isDeepStrictEqual } from 'node:util'
-import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
+import {
+  sleep,
+  type ControlStore,
+  type LimitOverride,
+  type ProcessorLimits,
+  type ProcessorReport,
+} from '@litebus/core/adapter'
 import { pollingClock } from '@litebus/core/internal'
-import type { ResolvedProcessorOptions } from '../processor-options.ts'
 import { withKnownPlans } from './tenant-plans.ts'
 
 /**
@@ -39,16 +44,22 @@ export interface OperatorControl {
   follow(signal: AbortSignal): Promise<void>
 }
 
+interface ControlOptions extends ProcessorLimits {
+  readonly store: Pick<MessageStore, 'axis'>
+  readonly control?: ControlStore | undefined
+  readonly readsPauses?: (() => boolean) | undefined
+  readonly group: string
+  readonly name: string
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
 /**
  * Creates the `OperatorControl` of a processor. It reads the operator's settings from `options.control`. If that
  * option is missing, nothing is ever paused, and the configured limits always apply.
  */
 export function createOperatorControl(
-  options: Pick<
-    ResolvedProcessorOptions<never>,
-    'control' | 'readsPauses' | 'group' | 'name' | 'clock' | 'logger'
-  > &
-    ProcessorLimits & { readonly store: Pick<MessageStore, 'axis'> },
+  options: ControlOptions,
   onChange: (what: 'pause' | 'limits' | 'contracts' | 'plan') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options

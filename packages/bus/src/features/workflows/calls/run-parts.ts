@@ -9,30 +9,15 @@ import type {
 import type { StepAttempts, StepHost } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import type { Call, StepOutcome } from '../engine/call.ts'
-import type { KnownErrors, ListedErrors } from '../../error-classes.ts'
+import type { KnownErrors } from '../../error-classes.ts'
 import type { RunEnd } from '../engine/run-end.ts'
 import type { WorkflowRun } from '../engine/run.ts'
 import type { NewStep, StepLog } from '../log/step-log.ts'
 import type { StepLimits } from './step-limits.ts'
 import type { StepTelemetry } from './step-telemetry.ts'
-import type { OpenTransaction, StepContext } from '../definition/types.ts'
+import type { StepContext } from '../definition/types.ts'
+import type { WorkflowCall } from '../definition/with-steps.ts'
 import type { RunStore } from '../../../plan/storage.ts'
-
-/** The arguments with which the bus runs a workflow for one message. */
-export interface WorkflowCall<TTransaction> {
-  /** The payload of the message. */
-  readonly message: unknown
-  /** The application's function. */
-  readonly handle: (message: unknown, context: object) => unknown
-  readonly open: OpenTransaction<TTransaction> | undefined
-  /**
-   * Whether `bus.send` inside a step behaves like `send` on the step's context. If so, the id of the message is
-   * derived from the step, so a retry of the step does not send the message twice.
-   */
-  readonly hasBusSends: boolean | undefined
-  readonly errors: ListedErrors | undefined
-  readonly terms: WorkflowTerms
-}
 
 /** Runs the workflows of one bus. */
 export interface Steps<TTransaction> {
