@@ -5,6 +5,7 @@ const longFiles = [
   /(?:conformance|broken-\w+|examples|tarballs|installs?|upgrades)\.test\.ts$/u,
   /\/docs\/(?:nestjs|site)\.test\.ts$/u,
   /\/model\/\w+\.test\.ts$/u,
+  /\/integration\/(?:libraries\/transactions|workflows\/reference)\.test\.ts$/u,
   /\/compatibility\/(?:\w+-releases?|services)\.test\.ts$/u,
   /\/faults\/\w+\/(?:dying-\w+|three-services|large-backlog)\.test\.ts$/u,
 ]

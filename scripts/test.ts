@@ -1,4 +1,4 @@
-/* `pnpm test [part…]`: builds, runs the parts, and prints `N passed, N failed` alone on the last line. */
+/* `pnpm test [part…]`: runs the parts, and prints `N passed, N failed` alone on the last line. */
 import { createResultsFolder, stagesOf } from './stages/plan.ts'
 import { describeResult, describeSlowestFiles, summarize } from './stages/report.ts'
 import { runStages } from './stages/run-stages.ts'

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { areas, environmentOf, filesOf, gateFiles } from './areas.ts'
-import { featureFiles, otherIntegrationFiles } from './features.ts'
+import { guaranteeFiles, otherIntegrationFiles, unitFiles } from './quick.ts'
 import type { Stage } from './stage.ts'
 import { readSelection, slowTiers, type Part } from './selection.ts'
 
@@ -27,6 +27,12 @@ const check: Stage = {
   inBackground: true,
 }
 
+/** These need no build. */
+const onSources: readonly Part[] = ['quick', 'unit', 'unit:rest', 'guarantees', 'integration:rest']
+
+/** A worker that has run a group of unit tests should keep its compiled code for the next one. */
+const largeHeap = '--workerIdleMemoryLimit=1200MB'
+
 /** The stages that run these parts, in order. Jest writes its results into the folder `results`. */
 export function stagesOf(parts: readonly Part[], results: string): readonly Stage[] {
   const jest = (name: Part, ...args: readonly string[]): Stage =>
@@ -35,9 +41,12 @@ export function stagesOf(parts: readonly Part[], results: string): readonly Stag
   // These tests often wait for a timer or a server, which leaves time for another worker.
   const files = (name: Part, paths: readonly string[]): Stage =>
     jest(name, '--maxWorkers=4', '--runTestsByPath', ...paths)
+  const unit = unitFiles()
   const selected = [
+    jest('quick', largeHeap, '--runTestsByPath', ...guaranteeFiles, ...unit.quick),
+    jest('unit:rest', largeHeap, '--runTestsByPath', ...unit.rest),
     countingTests(script('unit'), results),
-    jest('features', '--runTestsByPath', ...featureFiles),
+    jest('guarantees', '--runTestsByPath', ...guaranteeFiles),
     jest('integration:rest', '--runTestsByPath', ...otherIntegrationFiles()),
     check,
     files('gate', gateFiles),
@@ -47,13 +56,11 @@ export function stagesOf(parts: readonly Part[], results: string): readonly Stag
     })),
     ...slowTiers.map(tier),
   ].filter(({ name }) => parts.some((part) => part === name))
-  // The unit and integration tests run on the sources, and need not wait for the build.
-  const inBackground = parts.every((part) => ['unit', 'features', 'integration:rest'].includes(part))
-  return [{ ...script('build'), inBackground }, ...selected]
+  return parts.every((part) => onSources.includes(part)) ? selected : [script('build'), ...selected]
 }
 
 /** These take a few minutes each, and find most faults. */
-const quickStages: readonly string[] = ['build', 'check', 'unit', 'features', 'area:packages']
+const quickStages: readonly string[] = ['build', 'check', 'unit', 'guarantees', 'area:packages']
 
 /** All stages, the quick ones first. */
 export function stagesOfRelease(results: string): readonly Stage[] {

@@ -1,23 +1,33 @@
 /* The command line of `pnpm test`. */
 import { areas, type Area } from './areas.ts'
 import { areasOfPaths, changedPaths, lastRelease, pathsSince } from './changed-areas.ts'
-import { featureFiles } from './features.ts'
+import { guaranteeFiles } from './quick.ts'
 
 /** The tiers that need more than Node. The gate and the areas divide their files. */
 export const slowTiers = ['extended', 'brokers', 'faults', 'packaging'] as const
 
-/** A tier, a half of the tier `integration`, the static checks, the files of the gate, or an area. */
+/** A tier, a part of the tiers `unit` and `integration`, the static checks, the files of the gate, or an area. */
 export type Part =
-  'unit' | 'features' | 'integration:rest' | (typeof slowTiers)[number] | 'check' | 'gate' | `area:${Area}`
+  | 'quick'
+  | 'unit'
+  | 'unit:rest'
+  | 'guarantees'
+  | 'integration:rest'
+  | (typeof slowTiers)[number]
+  | 'check'
+  | 'gate'
+  | `area:${Area}`
 
-const quickParts: readonly Part[] = ['unit', 'features']
+const quickParts: readonly Part[] = ['quick']
 const allAreas = areas.map((area): Part => `area:${area}`)
-const everything: readonly Part[] = [...quickParts, 'integration:rest', 'check', 'gate', ...allAreas]
+const everything: readonly Part[] = ['unit', 'guarantees', 'integration:rest', 'check', 'gate', ...allAreas]
 
 const partsByName = new Map<string, readonly Part[]>([
   ['all', everything],
-  ...[...slowTiers, ...everything].map((part) => [part, [part]] as const),
-  ['integration', ['features', 'integration:rest']],
+  ...[...quickParts, 'unit:rest' as const, ...slowTiers, ...everything].map(
+    (part) => [part, [part]] as const,
+  ),
+  ['integration', ['guarantees', 'integration:rest']],
   ['area:all', allAreas],
 ])
 
@@ -50,11 +60,9 @@ export function isQuick(selected: readonly Part[]): boolean {
 
 /** Says what is about to run. */
 export function describeSelection(selected: readonly Part[]): string {
-  if (!isQuick(selected)) return `Running: build, ${selected.join(', ')}.\n\n`
-  return `This builds the packages, and runs:
-  unit      the unit tests of all packages
-  features  ${String(featureFiles.length)} test files on a temporary PostgreSQL server, for the guarantees and features in the README
-It takes about three minutes on two cores.\n\n`
+  if (!isQuick(selected)) return `Running: ${selected.join(', ')}.\n\n`
+  return `This runs the quick unit tests, and ${String(guaranteeFiles.length)} test files on a temporary PostgreSQL server, which prove the guarantees in the README.
+It takes about a minute on two cores.\n\n`
 }
 
 /** Says how to run the parts that were not selected. */

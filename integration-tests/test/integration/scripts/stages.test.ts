@@ -19,8 +19,8 @@ function listTests(...args: string[]): string[] {
 
 describe('the test command', () => {
   test('runs the quick parts by default, announces them, and says how to run the others', () => {
-    expect(namesFor()).toEqual(['build', 'unit', 'features'])
-    expect(describeSelection(readSelection([]))).toMatch(/unit .*features .*minutes/s)
+    expect(namesFor()).toEqual(['quick'])
+    expect(describeSelection(readSelection([]))).toMatch(/unit tests.*guarantees .*minute/s)
     expect(describeOtherParts(readSelection([]))).toContain('.ci/run')
     expect(describeOtherParts(readSelection(['all']))).toBe('')
   })
@@ -31,7 +31,11 @@ describe('the test command', () => {
   })
 
   test.each(['check', 'packaging', 'gate', 'area:packages'])('finishes the build before %s', (part) => {
-    expect(stagesFor('unit', part)[0]).toMatchObject({ name: 'build', inBackground: false })
+    expect(stagesFor('unit', part)[0]).toEqual({
+      name: 'build',
+      command: process.execPath,
+      args: ['--run', 'build', '--'],
+    })
   })
 
   test('runs the gate and every area for a release', () => {
@@ -52,11 +56,7 @@ describe('.ci/run', () => {
     const files = calls
       .flatMap((words) => stagesFor(...words.filter((word) => word !== 'area:changed')))
       .filter(({ jestResults }) => jestResults !== undefined)
-      .flatMap(({ name, args }) =>
-        name === 'unit'
-          ? listTests('--selectProjects', 'unit')
-          : listTests('--runTestsByPath', ...args.filter((arg) => arg.endsWith('.test.ts'))),
-      )
+      .flatMap(({ args }) => listTests('--runTestsByPath', ...args.filter((arg) => arg.endsWith('.test.ts'))))
     expect(files.toSorted()).toEqual(
       [...listTests('--selectProjects', 'unit', 'integration'), ...gateFiles].toSorted(),
     )

@@ -35,14 +35,14 @@ const matching = (files: Iterable<string>, pattern: RegExp): string[] =>
   [...files].filter((file) => pattern.test(code.get(file) ?? ''))
 
 test('a release runs every stage, the quick ones first', () => {
-  expect(namesOf(stages).slice(0, 5)).toEqual(['build', 'check', 'unit', 'features', 'area:packages'])
+  expect(namesOf(stages).slice(0, 5)).toEqual(['build', 'check', 'unit', 'guarantees', 'area:packages'])
   expect(namesOf(stages).toSorted()).toEqual(namesOf(stagesOf(readSelection(['all']), '')).toSorted())
 })
 
 test.each([
   ['integration-tests/test/packaging/compatibility/side-by-side.test.ts', ['area:compatibility']],
   ['integration-tests/support/packaging/size-budgets.ts', ['area:packages']],
-  ['packages/transport-postgres/test/integration/leases.test.ts', ['features']],
+  ['packages/storage-postgres/test/integration/gone-owners.test.ts', ['guarantees']],
   ['packages/transport-memory/test/conformance.test.ts', ['area:transports']],
   ['packages/core/test/encryption.test.ts', []],
 ])('%s is covered by the stages that read every file, and by %j', (file, expected) => {
