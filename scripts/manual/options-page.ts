@@ -14,14 +14,14 @@ A \`?\` marks an optional member, and names that end in \`Ms\` are in millisecon
 
 const conventions = `A factory reports all invalid or unknown options in one \`OptionsError\`, and treats \`undefined\` as omitted.
 A bus overrides these defaults of its components: \`retention: true\`, \`unknownContractWaitMs\`,
-\`identity: 'message'\`, \`storeEverything: true\`, and the [stop times](../guides/lifecycle.md#stop).
+\`identity: 'message'\`, \`storeEverything: true\`, \`handOverMs\` (10 000, unless you set \`holdLimitMs\`), and the [stop times](../guides/lifecycle.md#stop).
 
 Many factories take these options:`
 
 /** The main options are those of a bus, whereas their doc comments give the defaults of a standalone component. */
 const busDefaults: Readonly<Record<string, string>> = {
   retention: 'true in a bus; otherwise false, with a warning',
-  maxAttempts: "the group's, or 10",
+  maxAttempts: "the group's; otherwise 10, or 30 in about a day while the latest failure is an outage",
   timeoutMs: "the group's `executionBudgetMs`, or 15 minutes",
 }
 
@@ -172,8 +172,13 @@ function itemOf(member: ts.Symbol, checker: ts.TypeChecker, busDefault?: string)
     values.every((value) => description.includes(value))
       ? ''
       : `One of \`${values.toSorted().join('`, `')}\`.`,
-    ['', 'none'].includes(byDefault) ? '' : `Default: ${byDefault.replace(/^none:/, 'none;')}.`,
-    nested === undefined ? '' : `See ${linkTo(nested)}.`,
+    ['', 'none'].includes(byDefault)
+      ? ''
+      : `Default: ${byDefault.replace(/^none:/, 'none;').replace(/\.$/, '')}.`,
+    // A filter's `groups` is a list of names, unlike the option of a bus.
+    nested === undefined || (member.name === 'groups' && checker.isArrayType(type))
+      ? ''
+      : `See ${linkTo(nested)}.`,
   ].filter(Boolean)
   const mark = (member.flags & ts.SymbolFlags.Optional) === 0 ? '' : '?'
   return `- **\`${member.name}${mark}\`** ${text.join(' ')}`

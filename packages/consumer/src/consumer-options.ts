@@ -86,7 +86,8 @@ export interface ConsumerOptions<TTransaction = unknown> {
   /** How long publishing a retry or dead-letter copy may take, in milliseconds. @defaultValue 30 000 */
   readonly publishTimeoutMs?: number
   /**
-   * How long a delivery is held while its retry or dead-letter handoff keeps failing, in milliseconds.
+   * How long the consumer may hold a delivery before it requeues it, in milliseconds. It holds one during the delay of a
+   * retry or `postpone`, and while the handoff to a retry or dead-letter destination keeps failing.
    * @defaultValue 20 minutes, or `maxHoldMs` of the source's capabilities if that is less
    */
   readonly holdLimitMs?: number

@@ -20,7 +20,10 @@ export interface PostgresStorageOptions {
   readonly pool?: PostgresPool
   /** Connection settings for a pool that the storage creates, and ends on `close`. Pass either this or `pool`. */
   readonly connection?: PostgresConnection | undefined
-  /** The database schema for all LiteBus objects. @defaultValue 'litebus' */
+  /**
+   * The database schema for all LiteBus objects.
+   * @defaultValue `litebus_<service>` in a bus with the option `service`, unless you set `tablePrefix`; otherwise 'litebus'
+   */
   readonly schema?: string
   /** Prefix of every table name, at most 30 bytes. @defaultValue '' */
   readonly tablePrefix?: string

@@ -33,7 +33,8 @@ export interface MessageHandler<T, TTransaction = unknown> {
   readonly backoff?: BackoffOptions
   /**
    * The errors that a retry cannot change, as in `{ CardDeclined, paid: (error) => … }`. Each entry is a class, or a function that
-   * tests the error. A matching error makes a dead letter at once, with its key as the code. The entries add to the processor's.
+   * tests the error. A matching error makes a dead letter at once, whose code is the entry's key in capital
+   * letters. The entries add to the processor's.
    * @defaultValue none
    */
   readonly finalErrors?: NamedErrors

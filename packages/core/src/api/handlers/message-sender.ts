@@ -22,8 +22,8 @@ export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTr
   readonly at?: Date
   /**
    * Makes a `send` to the service's own handlers unique. Messages with the same key, contract and tenant run one at a
-   * time. If such a message is still waiting for its handler, the send adds no second message. The waiting message
-   * keeps its payload, and the new payload is discarded. The key has 1 to 500 characters.
+   * time. If such a message is still waiting for its handler, the send adds no second message. It replaces the payload
+   * of the waiting message instead, so the latest payload runs. The key has 1 to 500 characters.
    * @defaultValue none
    */
   readonly uniqueKey?: string
