@@ -25,7 +25,7 @@ export async function explainFailure(
   const isChange = command?.options.some((option) => option.name() === 'reason') === true
   return isChange && (await isDenied(error, settings))
     ? [
-        'expected a database role that may make this change, found one that lacks a privilege: connect as the operator role. If this is that role, litebus doctor names what it lacks',
+        'The database role lacks a privilege for this change: connect as the operator role. If this is that role, litebus doctor names what it lacks',
       ]
     : [text]
 }

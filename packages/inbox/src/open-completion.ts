@@ -44,7 +44,7 @@ export class HandlerCompletion<TTransaction> {
     if ((await this.#completion) === undefined) {
       this.#refusal = { kind: 'leaseLost' }
       throw new InvalidOperationError(
-        'expected a message that is still leased here, found its lease lost: roll back, another worker handles it',
+        'This worker has lost the lease of the message. Roll the transaction back, since another worker handles the message',
       )
     }
     const hooked = await dispatch.completing?.()
@@ -52,8 +52,8 @@ export class HandlerCompletion<TTransaction> {
     this.#refusal = hooked
     throw new InvalidOperationError(
       hooked.kind === 'unavailable'
-        ? 'expected the previous message of the ordering key to be completed, found it unfinished: roll back, this one runs again without using an attempt'
-        : 'expected the afterDispatch hook to succeed, it failed: roll back',
+        ? 'The previous message of the ordering key is unfinished. Roll the transaction back; this message runs again without using an attempt'
+        : 'The afterDispatch hook has failed. Roll the transaction back',
     )
   }
 

@@ -19,7 +19,7 @@ async function reasonsOf(probe: () => Promise<void>, { stopsAtOnce = false } = {
 describe('a relay with nothing to publish', () => {
   it.each([
     ['refuses', refusing, 'connection refused'],
-    ['never answers', silent, 'found no answer'],
+    ['never answers', silent, 'does not answer'],
   ])('logs one line if its broker %s at startup', async (_, probe, reason) => {
     expect(await reasonsOf(probe)).toEqual([expect.stringContaining(reason)])
   })

@@ -14,6 +14,6 @@ export function tooMuch(
 /** The temporary file cannot be written. */
 export function noRoomOnDisk(source: string, code: string): InvalidOperationError {
   return new InvalidOperationError(
-    `expected to write dead letters of ${source} to a temporary file in ${tmpdir()}, found ${code}: nothing was moved; free up space there, set TMPDIR to another folder, or read fewer at a time with a smaller limit`,
+    `Could not write dead letters of ${source} to a temporary file in ${tmpdir()} (${code}), so nothing was moved; free up space there, set TMPDIR to another folder, or read fewer at a time with a smaller limit`,
   )
 }

@@ -80,7 +80,7 @@ export class SpillFile {
       return { ...message, headers: { ...message.headers, ...ofClient } }
     } catch (error) {
       throw new InvalidOperationError(
-        `expected to read a dead letter back from a temporary file in ${tmpdir()}, found ${codeOf(error)}: it is still in its place; set TMPDIR to a working disk, and resume this redrive`,
+        `Could not read a dead letter back from a temporary file in ${tmpdir()} (${codeOf(error)}), but it is still in its place; set TMPDIR to a working disk, and resume this redrive`,
       )
     }
   }

@@ -66,7 +66,7 @@ it('keeps and reports the messages that wait for a release that was rolled back,
     await world.pass(1000)
     await world.jump(48 * 3_600_000)
     await world.pass(90_000)
-    expect(await operations.doctor()).toMatchObject([{ problem: expect.stringContaining('found version 2') }])
+    expect(await operations.doctor()).toMatchObject([{ problem: expect.stringContaining('has version 2') }])
   }
   await using bus = await start(newer)
   await world.pass(61_000)

@@ -86,7 +86,7 @@ function prepareToWait(values: readonly unknown[]): void {
 function explain(error: unknown): unknown {
   if (!(error instanceof StoreUnavailableError) || sqlStateOf(error.cause) !== '42P01') return error
   return new StoreUnavailableError(
-    'expected the tables of the partition, found that they are on another Citus node; retry in a new bus.transaction(work, { tenantId })',
+    'The tables of the partition are on another Citus node; retry in a new bus.transaction(work, { tenantId })',
     { cause: error.cause },
   )
 }

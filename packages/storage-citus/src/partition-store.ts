@@ -35,7 +35,7 @@ export function partitionStore(
   }
   const deferred = deferredStorage(build(new Map()), async () => {
     const relocations = await cluster.open(name)
-    if (closing !== undefined) throw new StoreUnavailableError('expected an open storage, found a closed one')
+    if (closing !== undefined) throw new StoreUnavailableError('The storage is closed')
     const storage = build(relocations)
     owned.push(storage)
     return storage

@@ -99,7 +99,7 @@ export class Transactions {
       if (turn.holder === transaction) return
       if (this.#waitsFor(turn.holder, transaction))
         throw new StoreUnavailableError(
-          'expected a lock, found a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
+          'Could not take a lock because of a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
           { cause: { code: deadlockState } },
         )
       const wait = { transaction, name }
@@ -210,8 +210,7 @@ export class OpenTransaction implements MemoryTransaction {
   }
 
   commit(): void {
-    if (!this.isOpen)
-      throw new InvalidOperationError('expected an open transaction, found one that has ended')
+    if (!this.isOpen) throw new InvalidOperationError('The transaction has already ended')
     this.#ended = 'committed'
     this.#end(this, true)
   }

@@ -198,7 +198,7 @@ it('a send fails while its key hangs, outlasts a later outage, and notices a del
     expect(await send()).toBe('sent')
     await world.pass(301_000)
   }
-  expect(await send()).toContain('k2, found none')
+  expect(await send()).toContain('k2 is unavailable: no key has this id')
 })
 
 it('altered and, on request, clear deliveries become dead letters that can be redriven', async () => {
@@ -218,7 +218,7 @@ it('altered and, on request, clear deliveries become dead letters that can be re
       items.map(({ message }) => [message.sourceId, message.failures.map(({ text }) => text).join()]),
     ),
   ).toEqual({
-    cut: expect.stringContaining('found it altered'),
+    cut: expect.stringContaining('content was altered'),
     clear: expect.stringContaining('found clear text'),
     'no version': expect.stringContaining('litebus-contract-version'),
   })

@@ -81,7 +81,7 @@ await describeMysql('the statements of the application', (server) => {
       await transaction.query("do '\\'; commit; begin; set sql_mode = default; do '\\\\'")
       await bus.send(ship, name)
     })
-    await expect(working).rejects.toThrow('found its transaction ended')
+    await expect(working).rejects.toThrow('has committed or rolled back its transaction itself')
     expect((await database().stored(name)).messages).toBe(0)
   })
 })

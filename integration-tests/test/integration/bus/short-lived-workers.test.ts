@@ -285,10 +285,10 @@ describe.each(storageKinds)('in %s', (kind) => {
     const close = jest.spyOn(bus.storage as AsyncDisposable, Symbol.asyncDispose)
     const run = bus.runOnce({ timeoutMs: 600_000 })
     await until(() => isRunning)
-    await expect(bus.drain()).rejects.toThrow('expected no runOnce in progress')
+    await expect(bus.drain()).rejects.toThrow('while a runOnce is in progress')
     expect((await bus.stop()).parts.map(({ name }) => name)).toContain('worker')
     expect(await run).toEqual({ ...nothingLeft, unfinished: [] })
-    await expect(bus.runOnce()).rejects.toThrow('found it stopped')
+    await expect(bus.runOnce()).rejects.toThrow('The bus has stopped')
     expect(close).toHaveBeenCalledTimes(1)
   })
 

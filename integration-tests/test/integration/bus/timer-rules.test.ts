@@ -137,7 +137,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         })
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
-    expect(String(error)).toContain('found a deadlock with another transaction')
+    expect(String(error)).toContain('a deadlock with another transaction')
     expect(bus.storage.inbox.explainError(error)).toEqual({
       condition: 'deadlock',
       code: kind === 'MySQL' || kind === 'MariaDB' ? 'MYSQL_1213' : 'SQLSTATE_40P01',

@@ -140,5 +140,5 @@ it('a send after the stop of a bus says that it has stopped', async () => {
   const bus = createBus({ storage, handlers: [defineHandler({ contract: issued, handle: () => undefined })] })
   await bus.start()
   await bus.stop()
-  await expect(bus.send(issued, {})).rejects.toThrow('found it stopped')
+  await expect(bus.send(issued, {})).rejects.toThrow('The bus has stopped')
 })

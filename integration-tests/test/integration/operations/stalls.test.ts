@@ -200,8 +200,8 @@ it.each([
   [{ action: 'toString' }, 'expected action'],
   [{ action: 'purge', state: 'parked' }, 'Nothing was changed'],
   [{ action: 'moveTimer', contract: 'job', key: 'k', to: new Date(NaN) }, 'Date'],
-  [{ action: 'cancelTimer', contract: 'job', key: 'k' }, 'found none'],
-  [{ action: 'runSchedule', name: 'job' }, 'found none'],
+  [{ action: 'cancelTimer', contract: 'job', key: 'k' }, 'is not pending'],
+  [{ action: 'runSchedule', name: 'job' }, 'No running instance has the schedule job'],
   [{ action: 'unsubscribe', contract: 'job', group: 'default' }, 'remove the handler first'],
 ])('refuses %j', async (action, text) => {
   await using service = await inMemory()

@@ -94,11 +94,9 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
       await sleep('packing', hour)
     })
     expect([await problemsOf(service.bus, reading, { encryption }), seen]).toEqual([[], [7, secret]])
-    await expect(check(service.bus, reading)).rejects.toThrow('expected the encryption key k1')
+    await expect(check(service.bus, reading)).rejects.toThrow('The encryption key k1 is unavailable')
     const wrong = { ...encryption, keys: { ...keys, k1: keys.k2 } }
-    await expect(check(service.bus, reading, { encryption: wrong })).rejects.toThrow(
-      'another key under its id',
-    )
+    await expect(check(service.bus, reading, { encryption: wrong })).rejects.toThrow('another key has its id')
   })
 
   if (canPartition(kind))
@@ -276,7 +274,7 @@ describe('checkWorkflows', () => {
     await createBus({ storage, sends: [parent], logger }).send(parent, 1)
     await using bus = await createTestBus({ storage, handlers: [workflow(checkout())], encryption, logger })
     await bus.runUntilIdle()
-    await expect(check(bus, workflow(checkout()))).rejects.toThrow('expected the encryption key k1')
+    await expect(check(bus, workflow(checkout()))).rejects.toThrow('The encryption key k1 is unavailable')
   })
 
   it('gives the function the context and the generated defaults of a real run', async () => {

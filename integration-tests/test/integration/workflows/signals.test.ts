@@ -193,7 +193,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     })
     await expect(send(2 ** 22)).rejects.toThrow('at most 4194304 bytes')
     for (let n = 0; n < 3; n++) await send(4_000_000)
-    await expect(send(4_000_000)).rejects.toThrow('at most 1000 signals')
+    await expect(send(4_000_000)).rejects.toThrow('limit of 1000 signals')
     const timer = await bus.schedule(job, 1, { key: 'k', afterMs: hour })
     await expect(sendSignal(bus, note, 'x', { job, id: timer.id })).rejects.toThrow('still a timer')
     await bus.advance(1.5 * hour)

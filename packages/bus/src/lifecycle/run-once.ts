@@ -66,9 +66,7 @@ export function withRunOnce<TTransaction>(
         reserveMs * (1 - reserveShares.broker - reserveShares.stop),
       ),
       onLate: () =>
-        new StoreUnavailableError(
-          'expected the store to count the backlog within the timeoutMs of runOnce, found no answer',
-        ),
+        new StoreUnavailableError('The store did not count the backlog within the timeoutMs of runOnce'),
     })
     return { ...backlog, ...left }
   }
@@ -91,7 +89,7 @@ export function withRunOnce<TTransaction>(
     async (...given: A): Promise<T> => {
       if (pending > 0)
         throw new InvalidOperationError(
-          'expected no runOnce in progress for start, run or drain, found one; await it first',
+          'The bus cannot start, run or drain while a runOnce is in progress; await it first',
         )
       return start(...given)
     }
@@ -118,7 +116,7 @@ export function withRunOnce<TTransaction>(
       const { timeoutMs } = readRunOnceOptions(given)
       if (isStopped)
         throw new InvalidOperationError(
-          'expected an open bus for runOnce, found it stopped; create a new one',
+          'The bus has stopped, so runOnce cannot be called any more; create a new one',
         )
       if (isStarted())
         throw new InvalidOperationError(

@@ -103,7 +103,7 @@ export function createStartStep({
       if (state.isDone || !state.isLate) return
       const Unavailable = name === 'schema' ? StoreUnavailableError : TransportUnavailableError
       throw new Unavailable(
-        `expected the ${name} to be up to date, found the bus still trying; its log has the cause`,
+        `The ${name} is not up to date yet. The bus is still trying, and its log has the cause`,
       )
     },
     part: {

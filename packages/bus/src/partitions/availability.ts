@@ -22,7 +22,7 @@ export function createAvailability(probe: () => Promise<void>, clock: Clock): Av
   const note = (isUp: boolean): void => {
     last = { isUp, at: clock.monotonic() }
   }
-  const onLate = (): Error => new StoreUnavailableError('expected an answer from a partition, found none')
+  const onLate = (): Error => new StoreUnavailableError('A partition did not answer')
   const inTime = <T>(work: Promise<T>): Promise<T> =>
     withTimeout(work, { clock, limitMs: patienceMs, onLate })
   const refresh = async (): Promise<void> => {

@@ -62,7 +62,7 @@ export function createReception<TTransaction>(
   const assertOpen = (name: string): void => {
     if (!layout.isOpen(name))
       throw new StoreUnavailableError(
-        `expected partition ${name} to be ready, found the bus still trying; its log has the cause`,
+        `Partition ${name} is not ready yet. The bus is still trying, and its log has the cause`,
       )
   }
   const probeOne = async (name: string): Promise<void> => {
@@ -167,7 +167,7 @@ export function createReception<TTransaction>(
     async assertRoom() {
       if (!(await isFull())) return
       const fault =
-        'expected room in home, found maxKeptMessages reached, so receiving pauses; restore the partition that is down, or raise the limit'
+        'The home partition has reached maxKeptMessages, so receiving pauses. Restore the partition that is down, or raise the limit'
       warn(fault, directory.home)
       throw new StoreUnavailableError(fault)
     },

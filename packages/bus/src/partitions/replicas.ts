@@ -23,7 +23,7 @@ export function createReplicas<TReplica>(replicas: readonly TReplica[], clock: C
       }
     })
     await Promise.any(calls).catch((cause: unknown) => {
-      throw new StoreUnavailableError('expected an answer from any partition, found none', { cause })
+      throw new StoreUnavailableError('No partition has answered', { cause })
     })
     await withTimeoutOr(Promise.allSettled(calls), { clock, limitMs: patienceMs }, undefined)
     for (const replica of pending) late.add(replica)

@@ -71,7 +71,7 @@ export function createSenders<TTransaction>({
   const explain = (cause: unknown): never => {
     if (!isClosed || !isLiteBusError(cause, 'STORE_UNAVAILABLE')) throw cause
     throw new StoreUnavailableError(
-      'expected a running bus, found it stopped and its storage closed; close the HTTP server first, as in run({ beforeStop })',
+      'The bus has stopped, and its storage is closed. At shutdown, close the HTTP server first, as in run({ beforeStop })',
       { cause },
     )
   }

@@ -131,7 +131,7 @@ export async function show(
       purge === undefined
         ? 'to search by key, use litebus find'
         : `${purge.actor} purged it at ${timeOf(purge.at)}: ${purge.reason}`
-    throw new UsageError(`expected a message with the id ${argument}, found none: ${advice}`)
+    throw new UsageError(`No message has the id ${argument}: ${advice}`)
   }
   terminal.out(
     json

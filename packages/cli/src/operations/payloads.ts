@@ -35,7 +35,7 @@ export async function messageOf(invocation: Invocation<SelectionOptions>): Promi
   const details = await operations.message(axisOf(options), ids[0] ?? '')
   if (details !== undefined) return details
   throw new UsageError(
-    `expected a message ${argument} in the ${axisOf(options)}, found none: litebus find shows its id and place`,
+    `The ${axisOf(options)} has no message ${argument}: litebus find shows its id and place`,
   )
 }
 

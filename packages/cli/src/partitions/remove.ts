@@ -60,7 +60,7 @@ async function requireLost(
   for (const one of others) await requireStopped(partitions, one)
   const places = await Promise.all(others.map(async (one) => (await recordOf(partitions, one)).read()))
   if (!places.some((place) => place?.partitions.includes(name)))
-    throw new UsageError(`expected a recorded partition, found no record of ${name}: check the name`)
+    throw new UsageError(`There is no record of a partition ${name}: check the name`)
   const own = await partitions.stores
     .get(name)
     ?.inbox.partition?.read()

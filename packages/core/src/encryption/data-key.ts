@@ -83,7 +83,7 @@ export class DataKey {
       content = decipher.setAuthTag(data.subarray(-tagBytes)).update(data.subarray(nonceBytes, -tagBytes))
       decipher.final()
     } catch {
-      throw check === this.#check ? altered() : keyUnavailable(this.id, 'another key under its id')
+      throw check === this.#check ? altered() : keyUnavailable(this.id, 'another key has its id')
     }
     if (check !== this.#check) throw altered()
     return content
@@ -93,14 +93,14 @@ export class DataKey {
 /** The error for an envelope that fails authentication. */
 export function altered(): Error {
   return new PayloadError(
-    'expected encrypted content as it was written, found it altered or under another contract; purge the message and send it again',
+    'The encrypted content was altered, or belongs to another contract; purge the message and send it again',
     { deliveryFault: { part: 'body', expected: 'an unaltered encrypted body' } },
   )
 }
 
 /** To callers, a missing key is an outage: nothing was written, and a later call may succeed. */
-export function keyUnavailable(keyId: string, found: string, cause?: unknown): Error {
-  const text = `expected the encryption key ${keyId}, found ${found}; make it available in encryption.keys`
+export function keyUnavailable(keyId: string, reason: string, cause?: unknown): Error {
+  const text = `The encryption key ${keyId} is unavailable: ${reason}. Make it available in encryption.keys`
   return Object.assign(new StoreUnavailableError(text, { cause }), { keyId })
 }
 

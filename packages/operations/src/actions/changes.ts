@@ -56,7 +56,8 @@ export async function draftChange(
   const subject = subjectOf(request)
   let count = 0
   for (const change of messages) count += await work.preview(change)
-  if (count === 0 && service !== undefined && (await work.preview(service)) === 0) throw notFound(subject)
+  if (count === 0 && service !== undefined && (await work.preview(service)) === 0)
+    throw notFound(service, subject)
   const { descendants, cleaningUp, ...fallout } = await falloutOf(context, messages)
   const hasUsualEffect = (count > cleaningUp || service !== undefined) && fallout.refusal === undefined
   const ids = 'ids' in request ? [...new Set(request.ids)] : []
@@ -87,7 +88,8 @@ export async function draftChange(
       const audited = { ...approval, subject }
       const hasChanged =
         service !== undefined && total + messages.length > 0 && (await work.changeService(service, audited))
-      if (service !== undefined && messages.length === 0 && total > 0 && !hasChanged) throw notFound(subject)
+      if (service !== undefined && messages.length === 0 && total > 0 && !hasChanged)
+        throw notFound(service, subject)
       let changed = 0
       for (const change of messages)
         for (let after: ListPosition | undefined; changed < total;) {
@@ -165,7 +167,7 @@ async function planOf(context: Context, request: Change): Promise<Plan> {
       const row = schedules.find((one) => one.name === request.name && followed.has(scheduleDigest(one)))
       if (row === undefined)
         throw new InvalidOperationError(
-          `expected a running instance with the schedule ${request.name}, found none: check the name, and start or upgrade the service`,
+          `No running instance has the schedule ${request.name}: check the name, and start or upgrade the service`,
         )
       const { action, name, again = false } = request
       return {
@@ -179,7 +181,7 @@ async function planOf(context: Context, request: Change): Promise<Plan> {
       const user = (await context.store.instances()).find((instance) => canHandle(instance, group, contract))
       if (user !== undefined)
         throw new InvalidOperationError(
-          `expected no handler for ${contract} in the group ${group}, found one on ${user.host ?? user.id}: remove the handler first, or pause the group`,
+          `The instance ${user.host ?? user.id} still has a handler for ${contract} in the group ${group}: remove the handler first, or pause the group`,
         )
       return {
         service: request,
@@ -235,8 +237,14 @@ export function requireSelection(action: string, selection: object): void {
     )
 }
 
-function notFound(subject: string): InvalidOperationError {
-  return new InvalidOperationError(
-    `expected a pending timer, schedule, subscription or running saga with ${subject}, found none: list them again. A timer that has fired is a message`,
-  )
+function notFound({ action }: ServiceChange, subject: string): InvalidOperationError {
+  const timer = `The timer with ${subject} is not pending. If it has fired, search the messages for its key`
+  const texts = {
+    moveTimer: timer,
+    cancelTimer: timer,
+    endSaga: `The saga instance with ${subject} is not running. List the sagas to see its status`,
+    runSchedule: `The schedule with ${subject} does not exist. List the schedules to see their names`,
+    unsubscribe: `The subscription with ${subject} does not exist. Check the contract and the group`,
+  }
+  return new InvalidOperationError(texts[action])
 }

@@ -23,9 +23,7 @@ function probe(storage: OperationsStorage): Probe['place'] {
   const startedAt = clock.monotonic()
   const known = probes.get(storage)
   if (known !== undefined && startedAt < known.expiresAt) return known.place
-  const late = new StoreUnavailableError(
-    `expected an answer within ${String(probeLimitMs / 1000)} s, found none`,
-  )
+  const late = new StoreUnavailableError(`There was no answer within ${String(probeLimitMs / 1000)} s`)
   const next = {
     place: withTimeout(readPlace(storage), { clock, limitMs: probeLimitMs, onLate: () => late }),
     expiresAt: Infinity,

@@ -74,7 +74,7 @@ function acrossPartitions(
     const unavailablePartitions = [...missing].sort()
     if (result === undefined && name === 'message')
       throw new StoreUnavailableError(
-        `expected to search each partition for the message, found partition ${unavailablePartitions.join(', ')} unavailable. No other partition has it`,
+        `Could not search for the message in partition ${unavailablePartitions.join(', ')}, which is unavailable. No other partition has it`,
       )
     const isPage = typeof result === 'object' && result !== null && 'items' in result
     return isPage || name === 'overview' ? { ...(result as object), unavailablePartitions } : result

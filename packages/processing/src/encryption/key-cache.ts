@@ -50,7 +50,7 @@ export function createKeyCache(
   if (typeof keys !== 'function') {
     const fixed = new Map(Object.entries(keys).map(([id, key = '']) => [id, new DataKey(id, key)]))
     return {
-      get: (id) => fixed.get(id) ?? Promise.reject(keyUnavailable(id, 'none')),
+      get: (id) => fixed.get(id) ?? Promise.reject(keyUnavailable(id, 'no key has this id')),
       isLost: (id) => !fixed.has(id),
       hasStaleKeys: () => false,
     }
@@ -74,7 +74,7 @@ export function createKeyCache(
     // After an error, a known key stays in use.
     const answer = await withTimeout(asking, { clock, limitMs: timeoutMs, onLate }).catch(
       (cause: unknown) => {
-        throw keyUnavailable(id, `that its provider failed with ${errorType(cause)}`, cause)
+        throw keyUnavailable(id, `its provider failed with ${errorType(cause)}`, cause)
       },
     )
     known.delete(id)
@@ -82,7 +82,7 @@ export function createKeyCache(
     if (fault !== undefined)
       throw keyUnavailable(
         id,
-        answer == null ? 'none' : 'a value that is not 32 bytes',
+        answer == null ? 'no key has this id' : 'its provider returned a value that is not 32 bytes',
         new OptionsError('encryption', [fault]),
       )
     const key = new DataKey(id, answer ?? '')
@@ -164,7 +164,7 @@ export function createKeyCache(
 }
 
 function tooSlow(id: string): Error {
-  return keyUnavailable(id, 'that its provider has not answered yet', new DOMException('', 'TimeoutError'))
+  return keyUnavailable(id, 'its provider has not answered yet', new DOMException('', 'TimeoutError'))
 }
 
 function keep<T>(entries: Map<string, T>, id: string, entry: T): void {

@@ -86,7 +86,7 @@ export function createHandlerRegistry<TTransaction>(
       const handler = byName.get(contractName)?.get(contractVersion)
       if (handler !== undefined) return handler
       throw new InboxDispatchError(
-        `expected a handler of contract ${contractName} version ${String(contractVersion)}, found none`,
+        `This instance has no handler of contract ${contractName} version ${String(contractVersion)}`,
       )
     },
   }

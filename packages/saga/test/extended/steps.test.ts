@@ -198,7 +198,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await operations.act({ action: 'cancel', contract: 'work' }, by)
     await bus.runUntilIdle()
     await operations.act({ action: 'endSaga', ...instance }, by)
-    await expect(operations.act({ action: 'endSaga', ...instance }, by)).rejects.toThrow('running saga')
+    await expect(operations.act({ action: 'endSaga', ...instance }, by)).rejects.toThrow('is not running')
     expect([(await operations.timers()).items, (await operations.sagas()).items]).toEqual([[], []])
     await bus.note('a')
     expect(await bus.state()).toEqual(['start', 'slow cancelled', 'late a'])

@@ -80,7 +80,7 @@ describe.each(storageKinds)('a repeated start in %s', (kind) => {
     await bus.note('a')
     expect(await bus.state()).toEqual(['start', 'late a'])
     await bus.redrive()
-    await expect(end(true)).rejects.toThrow('found none')
+    await expect(end(true)).rejects.toThrow('is not running')
     await bus.begin({ text: 'third' })
     expect([await bus.state(), await bus.codes()]).toEqual([['again'], ['SAGA_ENDED']])
   })

@@ -53,8 +53,7 @@ export class NodeClient extends TidyClient {
 
 /** Runs statements with a timeout, after which the client has to be closed. */
 export function runOn(client: PostgresTransaction, limitMs: number): Run {
-  const onLate = (): Error =>
-    new StoreUnavailableError(`expected a response from Citus within ${String(limitMs)} ms, found none`)
+  const onLate = (): Error => new StoreUnavailableError(`Citus did not respond within ${String(limitMs)} ms`)
   return async (text, values) =>
     (await withTimeout(statement(client, text, values), { clock: systemClock, limitMs, onLate })).rows
 }

@@ -162,8 +162,6 @@ export class PartitionPool implements PostgresPool {
 
   #current(): Target {
     if (this.#node !== undefined) return this.#node
-    throw new StoreUnavailableError(
-      `expected the node of schema "${this.#schema}", found that it is not known yet`,
-    )
+    throw new StoreUnavailableError(`The node of schema "${this.#schema}" is not known yet`)
   }
 }

@@ -60,7 +60,7 @@ export async function findDuplicates(
   })
   if (inFlight.length > 0)
     throw new DuplicateInFlightError(
-      `expected the ids and idempotency keys to be free or committed, found ${String(inFlight.length)} that another open transaction is writing: try again after it has ended. Nothing was written`,
+      `Another open transaction is writing ${String(inFlight.length)} of these ids or idempotency keys: try again after it has ended. Nothing was written`,
       inFlight,
     )
   return known

@@ -6,7 +6,7 @@ import type { Unit } from './unit.ts'
 export type Rules = RulesFor<Unit>
 export type Context = ContextFor<Unit>
 
-/** Reads what is committed, once the schema is known to be there. `doing` completes the words "expected to". */
+/** Reads what is committed, once the schema is known to be there. `doing` completes the words "Could not". */
 export function readerOf({ ready, database }: Context, doing: string, on: Database = database): Read {
   return async (sql) => {
     await ready()

@@ -41,7 +41,7 @@ export type OnLocked = 'NOWAIT' | 'SKIP LOCKED'
 
 /** Options of {@link Unit.run}. */
 export interface UnitOptions extends Attempts {
-  /** Completes the words "expected to". */
+  /** Completes the words "Could not". */
   readonly doing: string
   /** @defaultValue the database of the context */
   readonly database?: Database

@@ -34,7 +34,7 @@ export type OwnPool = Pool<OwnConnection>
 
 /** The time limit of a statement. */
 interface Limit {
-  /** Completes the words "expected to". */
+  /** Completes the words "Could not". */
   readonly doing: string
   readonly limitMs: number
   /** Whether the statement can commit. */
@@ -250,7 +250,7 @@ export function createConnections(options: ResolvedOptions, telemetry: Telemetry
             ? 'it is unknown whether the transaction has committed. If the server has a semi-synchronous replica, check that it is connected'
             : 'nothing was written'
           return new StoreUnavailableError(
-            `expected to ${doing} within ${String(limitMs)} ms, found no answer from MySQL; ${outcome}`,
+            `Could not ${doing}: there was no answer from MySQL within ${String(limitMs)} ms; ${outcome}`,
           )
         },
       }),
@@ -269,7 +269,7 @@ export function createConnections(options: ResolvedOptions, telemetry: Telemetry
       })
       if (!hasEnded)
         throw new StoreUnavailableError(
-          'expected to show that this process is alive, found that its last commit is still running: if the server has a semi-synchronous replica, check that it is connected',
+          'Could not show that this process is alive, because its last commit is still running. If the server has a semi-synchronous replica, check that it is connected',
         )
       lateLifeline = undefined
     },
@@ -279,7 +279,7 @@ export function createConnections(options: ResolvedOptions, telemetry: Telemetry
     },
     async close() {
       const closed = pools.map((pool) => pool.close(closeMs))
-      closing.abort(new StoreUnavailableError('expected an open storage, found it closed'))
+      closing.abort(new StoreUnavailableError('The storage is closed'))
       await Promise.all(closed)
     },
   }

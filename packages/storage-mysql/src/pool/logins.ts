@@ -89,19 +89,19 @@ export class Logins {
   }
 
   async #ask(password: () => string | Promise<string>): Promise<string> {
-    const expected = `expected to ${doing}, found that the password function`
+    const failed = `Could not ${doing}: the password function`
     const asking = new Promise<unknown>((resolve) => {
       resolve(password())
     }).catch((cause: unknown) => {
-      throw new PasswordFailed(`${expected} has thrown: see the cause of this error`, { cause })
+      throw new PasswordFailed(`${failed} has thrown: see the cause of this error`, { cause })
     })
     const answer = await withTimeout(asking, {
       clock: systemClock,
       limitMs: this.#timeoutMs,
       signal: this.#closed,
-      onLate: () => new PasswordFailed(`${expected} has not answered within ${String(this.#timeoutMs)} ms`),
+      onLate: () => new PasswordFailed(`${failed} has not answered within ${String(this.#timeoutMs)} ms`),
     })
-    if (typeof answer !== 'string') throw new PasswordFailed(`${expected} has returned no string`)
+    if (typeof answer !== 'string') throw new PasswordFailed(`${failed} has returned no string`)
     return answer
   }
 

@@ -96,8 +96,8 @@ export class Pool<T extends Pooled> {
     this.#serve()
     if (!this.#waiters.has(waiter)) return promise
     const timer = setTimeout(() => {
-      const found = this.#busy.size === 0 ? 'that the server does not answer' : `all in use: ${remedy}`
-      const text = `expected a connection to MySQL within ${String(waitMs)} ms, found ${found}`
+      const found = this.#busy.size === 0 ? 'the server does not answer' : `they are all in use: ${remedy}`
+      const text = `Could not get a connection to MySQL within ${String(waitMs)} ms: ${found}`
       this.#refuse(waiter, this.#failure ?? new StoreUnavailableError(text))
     }, waitMs)
     return promise.finally(() => {
@@ -137,7 +137,7 @@ export class Pool<T extends Pooled> {
   #serve(): void {
     this.#retireIdle()
     if (this.#closing !== undefined) {
-      const closed = 'expected an open storage, found it closed: stop what uses the storage first'
+      const closed = 'The storage is closed: stop what uses the storage first'
       for (const waiter of this.#waiters) this.#refuse(waiter, new StoreUnavailableError(closed))
       if (this.#busy.size === 0) this.#closing.resolve(undefined)
       return

@@ -81,7 +81,7 @@ export function createJoin<TTransaction extends object>(
     return startCall({ send, sources: library.sources, untracked }, ready).catch((error: unknown) => {
       if (!isTransactionEnded(error) || !isConnectionLost(error) || isLent(handle)) throw error
       throw new StoreUnavailableError(
-        `expected to ${doing}, found that the connection of its transaction is lost: run the transaction again. Nothing was written`,
+        `Could not ${doing}: the connection of its transaction is lost. Run the transaction again. Nothing was written`,
         { cause: error },
       )
     })

@@ -106,7 +106,7 @@ export function createOpener<TTransaction extends object>(
           if (watch.isReadOnly) {
             writable = new WeakSet()
             throw new StoreUnavailableError(
-              `expected to ${doing}, found that the pool has lent a connection to a server that is read-only: that connection was closed. If this goes on, connect the pool to the source`,
+              `Could not ${doing}: the pool has lent a connection to a server that is read-only. That connection was closed. If this goes on, connect the pool to the source`,
             )
           }
           return { joined, session }

@@ -22,7 +22,7 @@ export interface Writer {
 export interface WriteParts<TTransaction> {
   readonly context: Context
   readonly transactions: Transactions<TTransaction>
-  /** Completes the words "expected to". */
+  /** Completes the words "Could not". */
   readonly doing: string
 }
 

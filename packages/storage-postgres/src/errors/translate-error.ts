@@ -30,7 +30,10 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['25006', 'the database is read-only'],
   ['25P03', 'the transaction was idle too long'],
   ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
-  ['40P01', 'found a deadlock with another transaction; retry, and lock timers and keys in a fixed order'],
+  [
+    '40P01',
+    'there was a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
+  ],
   ['40', 'the transaction was rolled back because of a conflict'],
   [
     '42501',
@@ -97,7 +100,7 @@ export function isLockTimeout(error: unknown): error is Error {
  */
 export function translateError(error: unknown, doing: string, detail = ''): unknown {
   if (isPasswordFailure(error))
-    return new StoreUnavailableError(`expected to ${doing}, ${loginFault(error)}`, { cause: error })
+    return new StoreUnavailableError(`Could not ${doing}: ${loginFault(error)}`, { cause: error })
   if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
   // `instanceof Error` is not used, because the errors of Node itself may come from another realm, as under
   // Jest.
@@ -106,15 +109,14 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
   const state = sqlStateOf(error)
   if (state === undefined) {
     return new StoreUnavailableError(
-      `expected to ${doing}, the connection to PostgreSQL failed${systemCode(error)}${remedyFor(error)}`,
+      `Could not ${doing}: the connection to PostgreSQL failed${systemCode(error)}${remedyFor(error)}`,
       { cause: error },
     )
   }
   if (state === '25P02') {
-    return new InvalidOperationError(
-      `expected to ${doing} in an open transaction, found one that an earlier error has aborted`,
-      { cause: error },
-    )
+    return new InvalidOperationError(`Could not ${doing}: an earlier error has aborted the transaction`, {
+      cause: error,
+    })
   }
   if (state === 'LB004') {
     const fault = `expected the sequence of messages to be ahead of its table, found it behind, ${asAfterSwitchOver}`
@@ -134,24 +136,24 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
   }
   if (state === 'LB011') {
     return new InvalidOperationError(
-      `expected to ${doing} in a transaction on the Citus node of the partition, found one on another node; roll back, and use bus.transaction(work, { tenantId })`,
+      `Could not ${doing}: the transaction is on another Citus node than the partition; roll back, and use bus.transaction(work, { tenantId })`,
       { cause: error },
     )
   }
   if (state === '23505') return takenBy(error) ?? error
   if (state === '08P01' && isFailedLogin(error))
-    return new StoreUnavailableError(`expected to ${doing}, ${loginFault(error)}`, { cause: error })
+    return new StoreUnavailableError(`Could not ${doing}: ${loginFault(error)}`, { cause: error })
   const known = unavailable.find(([prefix]) => (isServerFull(error) ? '53300' : state).startsWith(prefix))
   if (known !== undefined) {
     return new StoreUnavailableError(
-      `expected to ${doing}, ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : detail}`,
+      `Could not ${doing}: ${known[1]} (SQLSTATE ${state})${state === '28000' ? remedyFor(error) : detail}`,
       {
         cause: error,
       },
     )
   }
   if (state.startsWith('22') || state.startsWith('54')) {
-    return new InboxStorageError(`expected to ${doing}, PostgreSQL refused a value (SQLSTATE ${state})`, {
+    return new InboxStorageError(`Could not ${doing}: PostgreSQL refused a value (SQLSTATE ${state})`, {
       cause: error,
     })
   }
@@ -244,7 +246,7 @@ function takenBy(error: object): unknown {
     return new SequenceBehindError(fault, { cause: error })
   }
   return /(?:inbox|outbox)_message_id(?:_\d+)?$/.test(constraint)
-    ? new StoreUnavailableError('expected a new message id, found it taken; write the message again', {
+    ? new StoreUnavailableError('The generated message id is already taken; write the message again', {
         cause: error,
       })
     : undefined

@@ -44,7 +44,7 @@ export async function closePool(
     limitMs: statementTimeoutMs,
     onLate: () =>
       new StoreUnavailableError(
-        `expected the pool to end within ${String(statementTimeoutMs)} ms, found connections in use: stop what uses the storage first`,
+        `The pool did not end within ${String(statementTimeoutMs)} ms, because it still has connections in use: stop what uses the storage first`,
       ),
   })
 }

@@ -308,7 +308,7 @@ export class ConnectionBudget {
     const recall = new AbortController()
     const check = (): void => {
       if (this.#held <= this.#permits) return
-      const fault = `expected a connection for a transaction, found only that for lease renewals, which it may keep for ${String(loanMs)} ms: raise max of the pool`
+      const fault = `The pool was full, so this transaction borrowed the connection for lease renewals, which it may keep for only ${String(loanMs)} ms: raise max of the pool`
       if (this.#gate.isUncontended) timer = clock.schedule(loanMs, check)
       else recall.abort(new StoreUnavailableError(fault))
     }

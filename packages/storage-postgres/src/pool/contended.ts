@@ -113,9 +113,9 @@ export function createContended(
       slow.cancel()
     }
     const found =
-      cause === undefined ? 'earlier calls still waiting' : 'that a lock was not available (SQLSTATE 55P03)'
+      cause === undefined ? 'earlier calls were still waiting' : 'a lock was not available (SQLSTATE 55P03)'
     throw new StoreUnavailableError(
-      `expected to ${doing} within ${String(limitMs)} ms, found ${found}${locks.describe(limitMs) || locks.describeOldest(limitMs)}`,
+      `Could not ${doing} within ${String(limitMs)} ms: ${found}${locks.describe(limitMs) || locks.describeOldest(limitMs)}`,
       { cause },
     )
   }

@@ -30,7 +30,7 @@ class Blocked extends StoreUnavailableError {
   heldMs = 0
 
   constructor(table: string, holders: readonly LockHolder[]) {
-    super(`expected to ${doing}, found ${table} locked`)
+    super(`Could not ${doing}: ${table} is locked`)
     this.table = table
     this.holders = holders
   }

@@ -142,7 +142,7 @@ function whenClosed(savepoints: readonly [TrackedScope, PromiseWithResolvers<voi
 
 function besideSavepoint(): Error {
   return new InvalidOperationError(
-    'expected no savepoint of other work beside a write, found one whose rollback could undo it: await nested transactions ' +
+    'Other work has a savepoint open, whose rollback could undo this write: await nested transactions ' +
       'one at a time, and inside one, pass its own transaction object. Nothing was written',
   )
 }

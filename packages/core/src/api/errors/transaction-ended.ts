@@ -15,7 +15,7 @@ export class TransactionEndedError extends InvalidOperationError {
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
-      'expected the transaction of this write to stay open until the write completes, found it rolled back, or ended without proof of a commit; await the write first. Nothing was written',
+      'The transaction of this write was rolled back, or ended without proof of a commit, before the write had completed; await the write first. Nothing was written',
     )
     this.name = name
   }
@@ -35,7 +35,7 @@ export class TransactionEndedByHandlerError extends InvalidOperationError {
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
-      'expected a handler to leave commit and rollback to the library, found its transaction ended: its writes may be lost or duplicated; use savepoints, or a handler that is not transactional',
+      'The handler has committed or rolled back its transaction itself, so its writes may be lost or duplicated. Leave commit and rollback to the library; use savepoints, or a handler that is not transactional',
     )
     this.name = byHandler
   }
@@ -56,7 +56,7 @@ const idleCode = 'TRANSACTION_LEFT_IDLE'
 /** The error of a handler or step whose transaction the server has ended, because its work did something else for too long. */
 export function idleTransactionError(): Error {
   const text =
-    'expected a statement within idle_in_transaction_session_timeout, found the transaction idle until the server ended it (25P03); move slow calls out of the transaction, or raise that setting'
+    'The server has ended the transaction, because it was idle for longer than idle_in_transaction_session_timeout (25P03); move slow calls out of the transaction, or raise that setting'
   return Object.assign(new Error(text), { code: idleCode })
 }
 

@@ -11,7 +11,7 @@ export const lostSignalPrefix = 'litebus.signal:'
 export const signalNotReceived: Failure & { readonly text: string } = {
   category: 'UNKNOWN',
   code: 'SIGNAL_NOT_RECEIVED',
-  text: 'expected its job to receive this signal, found that the job has ended; its sender was told "sent", so settle the matter by hand, and purge this message. The job is its cause',
+  text: 'The job has ended without receiving this signal, although its sender was told "sent". Deal with the missed signal by hand, and then purge this message. Its causation id is the id of the job',
 }
 
 /** The payload in the decrypted value of a signal. */

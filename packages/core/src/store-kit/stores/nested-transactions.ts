@@ -108,7 +108,7 @@ export class NestedTransactions {
       if (hasFailed(parent)) throw Object.assign(new TransactionEndedError(), { cause })
       if (!(await this.#rollBack(savepoint)))
         this.#failure ??= new InvalidOperationError(
-          'expected to roll back a failed nested transaction alone, found that impossible, so the whole transaction was rolled back; await nested transactions one at a time, or pass { independent: true }',
+          'A failed nested transaction could not be rolled back alone, so the whole transaction was rolled back; await nested transactions one at a time, or pass { independent: true }',
           { cause },
         )
       throw cause

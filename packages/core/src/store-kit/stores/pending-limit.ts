@@ -26,6 +26,6 @@ export function assertRoom({
     )
   }
   throw new StoreUnavailableError(
-    `expected room for ${String(count)} messages, found the limit of ${String(limit)} pending rows reached; retry when pending messages have finished, or raise maxPendingRows`,
+    `The store has no room for ${String(count)} messages, because it has reached the limit of ${String(limit)} pending rows; retry when pending messages have finished, or raise maxPendingRows`,
   )
 }

@@ -251,7 +251,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     const attempt = new AbortController()
     const onLate = (): Error =>
       new TransportUnavailableError(
-        `expected ${request.source} to be subscribed to within ${String(attachTimeoutMs)} ms, found no answer`,
+        `Could not subscribe to ${request.source}: there was no answer within ${String(attachTimeoutMs)} ms`,
       )
     const asked = driver.attach(AbortSignal.any([over.signal, attempt.signal]))
     // Do not wait for a synchronous attach: it may have delivered already, and a connection loss may follow at once.

@@ -32,7 +32,7 @@ export async function reportMissingBroker(
 ): Promise<void> {
   const absence = absenceOf(transport, { logger, clock })
   const { system } = transport
-  const reason = 'expected the broker to answer, found no answer; check its address and the network'
+  const reason = 'The broker does not answer; check its address and the network'
   const silence = absence.warnOfSilence(message, { system, reason })
   try {
     await untilAborted(Promise.resolve(unrecorded(telemetry, () => transport.probe())), over)

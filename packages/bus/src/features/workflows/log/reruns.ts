@@ -96,7 +96,7 @@ export function formerChildren<TTransaction>(
     if (ends.some((end) => end == null))
       throw RunEnd.rejected(
         'RERUN_CHILD_WITHHELD',
-        `expected a former outcome for each child of the step "${step.name}", found a child that is new, changed, unfinished or expired; skip this copy, and to run those children, rerun the original with ${contract} in sends`,
+        `The step "${step.name}" cannot reuse the outcomes of the original run, because one of its children is new, changed, unfinished or expired. Skip this copy. To run those children, rerun the original with ${contract} in sends`,
       )
     return { ...step, children, endedAt: clock.now(), value: JSON.stringify({ contract, ends }) }
   })
