@@ -182,7 +182,7 @@ function identityOf({ messageId, metadata }: HandlerRun): string {
 }
 
 function unanswered(): StoreUnavailableError {
-  return new StoreUnavailableError('expected the dedup store to answer in time')
+  return new StoreUnavailableError('The dedup store did not answer in time')
 }
 
 /** Internal: rolls back the transaction of a handler that returns a retry or a rejection. */

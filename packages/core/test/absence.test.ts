@@ -4,7 +4,7 @@ import { consoleLogger } from '../src/util/logging/loggers.ts'
 import { silentLogger, StoreUnavailableError, systemClock } from '../src/index.ts'
 
 const failed = (doing: string, cause: string) =>
-  new StoreUnavailableError(`expected to ${doing}`, { cause: new Error(cause) })
+  new StoreUnavailableError(`Could not ${doing}`, { cause: new Error(cause) })
 const refused = failed('lease', 'connect ECONNREFUSED')
 
 function arrange() {
@@ -28,7 +28,7 @@ describe('a dependency that is unavailable at startup', () => {
     const { time, worker, relay } = arrange()
     expect(worker.isNews(refused)).toBe(true)
     expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
-    expect(relay.isNews(failed('subscribe', 'expected an answer, found no connection'))).toBe(false)
+    expect(relay.isNews(failed('subscribe', 'Could not use q: there was no connection'))).toBe(false)
     expect(worker.isNews(refused)).toBe(false)
     time.nowMs += 60_000
     expect(relay.isNews(refused)).toBe(true)

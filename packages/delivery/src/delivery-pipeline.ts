@@ -304,7 +304,7 @@ export function createDeliveryPipeline(given: DeliveryPipelineOptions): Delivery
     const overdue = async (): Promise<never> => {
       await sleep(clock, maxTimerMs, AbortSignal.any([deadline.signal, answered.signal]))
       await sleep(clock, answerMs, answered.signal)
-      throw new Error('expected the subscription to stop in time')
+      throw new Error('The subscription did not stop in time')
     }
     try {
       return await Promise.race([intake.stop(budgetMs), overdue()])

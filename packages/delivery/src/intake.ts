@@ -118,7 +118,7 @@ export function createIntake(options: IntakeOptions): Intake {
   const subscribedInTime = async (subscribing: Promise<Subscription>): Promise<Subscription> => {
     const onLate = (): Error => {
       void subscribing.then((late) => late.stop({ budgetMs: 0 })).catch(() => undefined)
-      return new TransportUnavailableError(`expected ${source} to be subscribed to in time`)
+      return new TransportUnavailableError(`Could not subscribe to ${source} in time`)
     }
     return withTimeout(subscribing, { clock, limitMs: subscribeMs, onLate })
   }
@@ -320,7 +320,7 @@ export function probeIntake(
   const cause = fault === undefined ? '' : `: ${fault}`
   return Promise.reject(
     new TransportUnavailableError(
-      `expected deliveries from ${source} to be taken, found intake ${why}${cause}`,
+      `No deliveries are taken from ${source}, because the intake is ${why}${cause}`,
     ),
   )
 }

@@ -229,7 +229,7 @@ function mappedInTime<T>(
   { clock, executionBudgetMs: limitMs }: ResolvedIngressOptions,
 ): Promise<T> {
   const onLate = (): Error =>
-    new DOMException(`expected a delivery to be mapped within ${String(limitMs)} ms`, 'TimeoutError')
+    new DOMException(`Reading the delivery did not finish within ${String(limitMs)} ms`, 'TimeoutError')
   return withTimeout(mapping, { clock, limitMs, onLate })
 }
 

@@ -5,7 +5,7 @@ import { readServerClose } from './server-close.ts'
 /** The client's only error text when the broker refuses a virtual host by closing the connection. */
 const refusedOpen = 'Expected ConnectionOpenOk; got <ConnectionClose'
 const refusedVirtualHost =
-  'expected the broker to open the virtual host, found that it refuses: the virtual host does not exist, ' +
+  'The broker refuses to open the virtual host: the virtual host does not exist, ' +
   'the user has no permission for it, or it has reached its connection limit'
 
 /** The broker's only reply to a wrong user name or password. */

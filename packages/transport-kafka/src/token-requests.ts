@@ -25,7 +25,7 @@ export function createTokenRequests(
   let failure: Error | undefined
   const onLate = (): Error =>
     new Error(
-      `expected a token within ${String(limitMs)} ms, found no answer; check the identity provider, or raise joinTimeoutMs`,
+      `No token has arrived within ${String(limitMs)} ms; check the identity provider, or raise joinTimeoutMs`,
     )
   return {
     async request(provider) {

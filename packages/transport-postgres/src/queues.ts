@@ -78,7 +78,7 @@ export function createQueues(connection: Connection): PostgresQueues {
     const read = names.find((name) => readersOf(name) > 0)
     if (read !== undefined)
       throw new InvalidOperationError(
-        `expected no reader of the queue ${read}, found one; stop its service first, and wait 30 seconds if it was killed`,
+        `The queue ${read} still has a reader; stop its service first, and wait 30 seconds if it was killed`,
       )
   }
   const empty = async (name: string): Promise<number> => {
@@ -88,7 +88,7 @@ export function createQueues(connection: Connection): PostgresQueues {
     const left = await work.count(store.axis, { group }, 'state')
     if (left.some(({ name: state, count }) => state === 'leased' && count > 0))
       throw new InvalidOperationError(
-        `expected to empty the queue ${name}, found messages that a reader still holds, and deleted ${String(deleted)} others; repeat this when its leases have expired, by default in 30 seconds`,
+        `The queue ${name} is not empty, because it has messages that a reader still holds. ${String(deleted)} others were deleted; repeat this when its leases have expired, by default in 30 seconds`,
       )
     return deleted
   }

@@ -13,7 +13,7 @@ export async function abortableRequest<T>(
   if (signal?.aborted === true) abort()
   const onLate = (): Error => {
     abort()
-    return new RequestTimeout(`expected an answer of SQS within ${String(limitMs)} ms, found none`)
+    return new RequestTimeout(`SQS did not answer within ${String(limitMs)} ms`)
   }
   try {
     return await withTimeout(send(controller.signal), { clock, limitMs, onLate })

@@ -126,7 +126,7 @@ export async function declareSqsQueues(given: DeclareSqsQueuesOptions): Promise<
     if (differences.length > 0) throw new TopologyMismatchError(differences.join('; '))
   } catch (error) {
     if (error instanceof TopologyMismatchError) throw error
-    throw unavailable('expected to declare queues', readFault(error), error)
+    throw unavailable('Could not declare the queues', readFault(error), error)
   } finally {
     if (options.client === undefined) client.destroy()
   }

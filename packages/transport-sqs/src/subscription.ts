@@ -205,7 +205,7 @@ export async function createSqsSubscription(
         } catch (error) {
           if (isLiteBusError(error)) throw error
           throw unavailable(
-            `expected to find the queue ${source}, but SQS cannot be used`,
+            `Could not look up the queue ${source}, because SQS cannot be used`,
             readFault(error),
             error,
           )

@@ -84,7 +84,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
       } catch (error) {
         if (destination === undefined && isAnswer(error)) return
         if (isLiteBusError(error)) throw error
-        throw unavailable('expected SQS to answer', readFault(error), error)
+        throw unavailable('SQS cannot be used', readFault(error), error)
       }
     },
     close,

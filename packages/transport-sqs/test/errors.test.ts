@@ -17,7 +17,7 @@ it('does not keep an answer of the service as a cause: it may quote the request 
     name: 'SignatureDoesNotMatch',
     $metadata: { httpStatusCode: 403, requestId: 'request-1' },
   })
-  const printed = inspect(unavailable('expected SQS to answer', readFault(answer), answer))
+  const printed = inspect(unavailable('SQS cannot be used', readFault(answer), answer))
   expect(printed).not.toContain('do-not-show')
   expect(printed).toContain('request-1')
 })

@@ -185,7 +185,7 @@ it('names an unavailable partition, and reports no change as done', async () => 
     () => operations.deadLetters.plan(),
     () => operations.replay({ ...note, toAll: true, streams: ['shop'] }),
   ])
-    await expect(call()).rejects.toThrow('partition us unavailable')
+    await expect(call()).rejects.toThrow('partition us is unavailable')
   expect(await confined.act({ action: 'purge', state: 'awaiting' }, note)).toMatchObject({ count: 5 })
   expect(
     await site.run('litebus dead-letters purge --partition eu --all --reason gone --confirm 1'),
@@ -227,7 +227,7 @@ it('does not take a part of the service for the whole', async () => {
     })
   for (const operations of [site.open({ eu }), site.open({ eu, us: eu })].map(operationsOf)) {
     expect(await operations.overview()).toMatchObject({ inbox: { parked: 1 }, unavailablePartitions: ['us'] })
-    await expect(operations.erase({ tenant: 'us:1' }, note)).rejects.toThrow('partition us unavailable')
+    await expect(operations.erase({ tenant: 'us:1' }, note)).rejects.toThrow('partition us is unavailable')
   }
   const withoutHome = await site.run('litebus dead-letters groups', {
     EU_DATABASE_URL: await site.createDatabase(),

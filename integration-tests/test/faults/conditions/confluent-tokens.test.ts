@@ -16,7 +16,7 @@ await describeWithServices(
       expiry: /^/u,
       outage: /Connection refused/u,
       failingIssuer: /the identity provider is down/u,
-      silentIssuer: /expected a token/u,
+      silentIssuer: /No token has arrived/u,
     })
   },
 )

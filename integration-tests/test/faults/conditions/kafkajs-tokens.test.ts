@@ -23,7 +23,7 @@ await describeWithServices(
       expiry: /^/u,
       outage: /ECONNREFUSED/u,
       failingIssuer: /the identity provider is down/u,
-      silentIssuer: /expected a token/u,
+      silentIssuer: /No token has arrived/u,
     })
   },
 )

@@ -47,7 +47,7 @@ const start: StartBroker = async (resources) => {
 
 await describeWithServices('on Service Bus,', ['postgres'], ({ postgres }) => {
   testConditions(postgres, start, {
-    outage: /found no connection/u,
+    outage: /there was no connection/u,
     // A wrong key at start is refused like a missing permission to manage, so `start` throws.
     rotation: /key or credential may also be wrong|a wrong key/u,
     read: /consumers need Listen/u,

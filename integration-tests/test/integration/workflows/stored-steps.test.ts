@@ -301,9 +301,9 @@ const many =
     Promise.all(Array.from({ length }, (_, index) => transactionalStep(String(index), () => value)))
 
 it.each<[string, string, Flow]>([
-  ['STEP_REPEATED', '"a" again', ({ step }) => step('a', Date.now).then(() => step('a', Date.now))],
+  ['STEP_REPEATED', '"a" twice', ({ step }) => step('a', Date.now).then(() => step('a', Date.now))],
   ['STEP_VALUE_INVALID', 'more than 4194304 bytes', many(1, 'x'.repeat(2 ** 22))],
-  ['STEP_VALUE_INVALID', 'the steps of this job would have', many(300, 'x'.repeat(60_000))],
+  ['STEP_VALUE_INVALID', 'in all steps', many(300, 'x'.repeat(60_000))],
   ['TOO_MANY_STEPS', '"1000" exceeds the limit', many(1001, 1)],
   ['STEP_INVALID', 'step name', ({ step }) => step('', Date.now)],
   ['STEP_INVALID', 'a function', ({ step }) => step('a', Promise.resolve() as never)],

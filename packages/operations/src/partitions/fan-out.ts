@@ -99,9 +99,8 @@ export function fanOut<TPort>(reach: Reach, pick: (storage: SingleStorage) => TP
 
 function refuse(missing: Missing, outcome: string): void {
   if (missing.length === 0) return
-  const found = missing.map(([name, { message }]) => `partition ${name} unavailable (${message})`)
-  throw new StoreUnavailableError(
-    `expected an answer from each partition, found ${found.join(', and ')}. ${outcome}`,
-    { cause: missing[0]?.[1] },
-  )
+  const found = missing.map(([name, { message }]) => `partition ${name} is unavailable (${message})`)
+  throw new StoreUnavailableError(`Not all partitions have answered: ${found.join(', and ')}. ${outcome}`, {
+    cause: missing[0]?.[1],
+  })
 }

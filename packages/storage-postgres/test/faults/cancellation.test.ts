@@ -107,7 +107,7 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
       expect(await errors).toEqual(
         ['no response', 'no response', 'no connection', 'no connection'].map((found) =>
           expect.stringMatching(
-            `found ${found} [^;]*;.* waited for a lock on litebus.inbox_queue, held by [^;]*$`,
+            `(?:got|there was) ${found} [^;]*;.* waited for a lock on litebus.inbox_queue, held by [^;]*$`,
           ),
         ),
       )

@@ -45,7 +45,7 @@ describe('a token credential', () => {
     await using arranged = await arrange()
     const error = Object.assign(new Error('hidden'), { name: 'CredentialUnavailableError' })
     await using transport = withCredential(arranged, () => Promise.reject(error))
-    await expect(transport.probe('q')).rejects.toThrow('expected a token')
+    await expect(transport.probe('q')).rejects.toThrow('has returned no token')
   })
 
   test('that is refused by its issuer blames no message', async () => {

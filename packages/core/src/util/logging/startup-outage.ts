@@ -140,7 +140,7 @@ const unreachable = 'unreachable'
 
 /** Network errors count as one cause: the same unreachable server may refuse, reset or time out on different attempts. */
 const ofTheNetwork =
-  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|found no connection|socket closed|timeout exceeded|within \d+ ms/i
+  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|there was no connection|socket closed|timeout exceeded|within \d+ ms/i
 
 const maxDepth = 8
 
