@@ -29,7 +29,7 @@ async function printTrail(
     options,
   )
   const failed = trail.unavailable.map(({ service, error }) => `${service} (${error})`).join(', ')
-  const problem = `These services are unavailable, and were not searched: ${failed}; litebus status with their --service or --schema shows the cause`
+  const problem = `These services were not searched, because they are unavailable: ${failed}; litebus status with their --service or --schema shows the cause`
   if (trail.unavailable.filter(({ service }) => services.has(service)).length === services.size)
     throw new Error(problem)
 
