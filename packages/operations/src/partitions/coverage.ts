@@ -74,7 +74,7 @@ function acrossPartitions(
     const unavailablePartitions = [...missing].sort()
     if (result === undefined && name === 'message')
       throw new StoreUnavailableError(
-        `Could not search for the message in partition ${unavailablePartitions.join(', ')}, which is unavailable. No other partition has it`,
+        `Could not search everywhere for the message, because partition ${unavailablePartitions.join(', ')} is unavailable. No other partition has it`,
       )
     const isPage = typeof result === 'object' && result !== null && 'items' in result
     return isPage || name === 'overview' ? { ...(result as object), unavailablePartitions } : result
