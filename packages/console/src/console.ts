@@ -83,7 +83,7 @@ export function createConsole<Context = unknown>(
   )
   const onLate = (): Error =>
     new Error(
-      `expected the storage to answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
+      `The storage did not answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
     )
   const read: Visit['read'] = (work) => withTimeout(work, { clock, limitMs: readTimeoutMs, onLate })
 

@@ -49,7 +49,7 @@ export function encodeKept(messages: readonly NewMessage[]): Uint8Array {
   if (messages.length > maxMessages || bytes > maxBytes)
     throw new Refusal(
       'SAGA_NOT_STARTED',
-      `expected at most ${String(maxMessages)} messages and ${String(maxBytes)} bytes before the start of an instance, found more; redrive this one after the start`,
+      `An instance that has not started can keep at most ${String(maxMessages)} messages and ${String(maxBytes)} bytes, and this message exceeds that; redrive this one after the start`,
     )
   return jsonSerializer.serialize(
     messages.map((message): Kept => ({ ...message, body: Buffer.from(message.body).toString('base64') })),

@@ -47,7 +47,7 @@ function noneOf(options: LetterOptions): string {
 /** Throws if a place could not be read, so that it is not mistaken for an empty one. */
 function assertRead({ unread }: Pick<DeadLetterOverview, 'unread'>): void {
   if (unread.length === 0) return
-  throw new Error(`expected to read all places, found that these could not be read: ${unread.join(', ')}`)
+  throw new Error(`These places could not be read: ${unread.join(', ')}`)
 }
 
 /** Prints one row per dead letter. */
@@ -93,7 +93,7 @@ export async function show(
     letters = await redrive.list({ sourceIds: ids, places: ['inbox'], ...limit })
   if (letters.length === 0) {
     throw new UsageError(
-      `expected the id of a dead letter, found none with ${plain(messageId)}: see litebus dead-letters list, or litebus find for messages in any state`,
+      `No dead letter has the id ${plain(messageId)}: see litebus dead-letters list, or litebus find for messages in any state`,
     )
   }
   const shown: Shown[] = []

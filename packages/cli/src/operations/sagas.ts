@@ -118,5 +118,5 @@ async function instanceOf({
 }
 
 function notFound(key: string): Error {
-  return new UsageError(`expected an instance with the key ${key}, found none: litebus sagas lists them`)
+  return new UsageError(`No saga instance has the key ${key}: litebus sagas lists them`)
 }

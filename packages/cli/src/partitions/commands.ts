@@ -87,9 +87,7 @@ async function forget(run: PartitionCommandContext, name: string, tenant: string
   const record = await recordOf(partitions, name)
   const requireIdle = (state: Awaited<ReturnType<typeof record.forget | typeof record.stateOf>>): void => {
     if (state === 'notFound')
-      throw new UsageError(
-        `expected tenant ${tenant} in partition ${name}, found no record of it: check the names`,
-      )
+      throw new UsageError(`Partition ${name} has no record of tenant ${tenant}: check the names`)
     if (state === 'unfinished')
       throw new UsageError(
         `expected no unfinished work of tenant ${tenant} in partition ${name}, found messages, dead letters, timers or sagas: let them finish, or remove them`,

@@ -123,7 +123,7 @@ export async function draftSignal(
         )
         if (outcome === 'full' && 'id' in request)
           throw new InvalidOperationError(
-            'expected to store the signal, found that the job has too many: cancel it, and send a new one. Nothing was changed',
+            'The job has too many signals to take another one: cancel it, and send a new one. Nothing was changed',
           )
         full += Number(outcome === 'full')
         report({ count: (count += Number(outcome === 'sent')) })

@@ -173,7 +173,7 @@ export function createSchema(parts: SchemaParts): Schema {
     for (let attempts = 1; !(await attempt()); attempts += 1) {
       if (performance.now() >= until || closed.aborted)
         throw new StoreUnavailableError(
-          `expected to ${doing} within ${String(limitMs)} ms, found ${obstacle}`,
+          `Could not ${doing} within ${String(limitMs)} ms, because it had to wait for ${obstacle}`,
         )
       if (attempts === 5) logger.warn(`the migration waits for ${obstacle}`)
       await sleep(systemClock, pauseMs, closed)

@@ -24,7 +24,8 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
     readonly maxWaitMs?: number
     /**
      * With `true`, the jobs that have this timer's `key` run one at a time, and at most one of them waits. If one is
-     * already waiting, a further call adds no second job, and the waiting job keeps its payload.
+     * already waiting, a further call adds no second job, but replaces the payload of the waiting job, so the
+     * latest payload runs.
      * @defaultValue false
      */
     readonly unique?: boolean

@@ -73,7 +73,7 @@ export function createSteps<TTransaction>(
     if (job.cancelledAt !== undefined && onCancel === undefined)
       return reject({
         code: unchosenCancellationCode,
-        reason: `expected onCancel on the workflow of this cancelled job or of its parent, found none; ${onCancelRemedy}, and redrive the job`,
+        reason: `This job was cancelled, but neither its workflow nor that of its parent has onCancel; ${onCancelRemedy}, and redrive the job`,
       })
 
     const handle = (own: object): unknown =>
