@@ -18,11 +18,6 @@ export function orderWarnings(
   const ordered = presentLetters(open, history)
   const warnings: string[] = []
   const overtaking = findOvertaking(ordered, keyed).size
-  if (overtaking > 0) {
-    warnings.push(
-      `${String(overtaking)} dead letters would overtake earlier ones of their ordering key that this plan leaves out: include those to keep the order`,
-    )
-  }
   const isGuessed = (letter: DeadLetter, index: number): boolean =>
     keyed.has(letter) && letter !== queued[index] && letter.firstFailureAt === undefined
   if (ordered.some(isGuessed)) {

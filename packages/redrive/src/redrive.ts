@@ -23,6 +23,7 @@ import { orderWarnings } from './order-warnings.ts'
 import type { DeadLetterPlace, OpenPlace } from './place.ts'
 import { plannedGroups, presentLetters, selectLetters, type RedrivePlan, type RefusedLetter } from './plan.ts'
 import type { Redrive, RedriveOptions } from './redrive-types.ts'
+import { countedNote } from './notes.ts'
 
 const shape: OptionShape<RedriveOptions> = {
   places: 'list',
@@ -97,18 +98,6 @@ export function createRedrive(options: RedriveOptions): Redrive {
       await work(open, history)
     })
   }
-  const assertBatch = (
-    place: DeadLetterPlace,
-    open: OpenPlace,
-    {
-      letters,
-      approval,
-      target,
-    }: { letters: readonly DeadLetter[]; approval: Approval; target?: string | undefined },
-  ): void => {
-    const leadsBack = letters.some((letter) => open.isItself(open.targetOf(letter, target) ?? ''))
-    assertAllowed({ place, count: letters.length, leadsBack }, { approval, credentials, clock })
-  }
 
   return {
     async groups(given = {}) {
@@ -179,10 +168,16 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async plan(given = {}) {
       const request = readRequest(given, logger)
       const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
-      let [count, omittedCount, cancelledCount, skippedCount, relatives, revivedRelatives] = [
-        0, 0, 0, 0, 0, 0,
-      ]
-      let overtakingCount = 0
+      let count = 0
+      /** The plan has only those above 0. */
+      const counts = {
+        relatives: 0,
+        omittedCount: 0,
+        cancelledCount: 0,
+        skippedCount: 0,
+        revivedRelatives: 0,
+        overtakingCount: 0,
+      }
       const unmatched = new Set(request.messageIds)
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
@@ -190,52 +185,51 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const uncertain: string[] = []
       const notes: string[] = []
       for (const place of meant(request)) {
-        for (const change of [place.trace, place.cost])
-          if (change !== undefined) notes.push(`${place.name}: ${change}`)
+        const note = (...texts: (string | undefined)[]): void => {
+          for (const text of texts) if (text !== undefined) notes.push(`${place.name}: ${text}`)
+        }
+        note(place.trace, place.cost)
         const opening = { filter: request, onlyLooks: true, passesCancelled: leavesCancelled(request) }
         await within(place, opening, async (open, history, passed) => {
           const selection = await selectLetters(open, history, { request, redriveId })
           const chosen = selection.chosen.slice(0, maxCount - count)
           count += chosen.length
-          omittedCount += selection.chosen.length - chosen.length
+          counts.omittedCount += selection.chosen.length - chosen.length
           groups.push(...plannedGroups(chosen, open, { history, target }))
           refused.push(...selection.refused)
           const family = await open.relatives?.describe(chosen, request)
-          relatives += family?.count ?? 0
-          revivedRelatives += family?.revived ?? 0
+          counts.relatives += family?.count ?? 0
+          counts.revivedRelatives += family?.revived ?? 0
           const cancelled = passed + selection.cancelled
-          cancelledCount += cancelled
-          if (cancelled > 0) notes.push(`${place.name}: ${String(cancelled)} ${stayCancelled}`)
-          skippedCount += selection.skipped
-          if (selection.skipped > 0) notes.push(`${place.name}: ${String(selection.skipped)} ${staySkipped}`)
+          counts.cancelledCount += cancelled
+          counts.skippedCount += selection.skipped
+          note(countedNote('cancelled', cancelled), countedNote('skipped', selection.skipped))
           for (const { messageId } of selection.matching) unmatched.delete(messageId)
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
-          if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
-            notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
+          if (place.keepsHeaderTypes !== true && request.forPurge !== true)
+            note(countedNote('typedHeaders', typed))
           const { overtaking, warnings } = orderWarnings(request.forPurge === true ? [] : chosen, {
             place,
             open,
             history,
           })
-          overtakingCount += overtaking
-          for (const warning of warnings) notes.push(`${place.name}: ${warning}`)
+          counts.overtakingCount += overtaking
+          note(countedNote('overtaking', overtaking), ...warnings)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
           const old = chosen.filter(({ deadSince }) => Number(deadSince) < oldSince).length
-          if (old > 0) notes.push(`${place.name}: ${String(old)} ${nearRetention}`)
+          note(countedNote('nearRetention', old))
           if (request.redriveId !== undefined) {
             const here = new Set(open.letters.map(({ letterId }) => letterId))
             const unfinished = await unfinishedRecords(audit, { place: place.name, redriveId })
             const begun = unfinished.filter(({ letterId }) => !here.has(letterId)).length
-            if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
+            note(countedNote('missing', begun))
           }
           if (open.hasMore) cutOff.push(place.name)
           if (open.isMoreUncertain === true) {
             uncertain.push(place.name)
-            notes.push(`${place.name}: ${mayHideOthers}${inAll(open)}`)
+            note(mayHideOthers + inAll(open))
           } else if (open.hasMore)
-            notes.push(
-              `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}${inAll(open)}`,
-            )
+            note(`there are more dead letters beyond the first ${String(open.letters.length)}${inAll(open)}`)
         })
       }
       return {
@@ -243,18 +237,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
         request,
         groups: groups.sort((one, other) => other.count - one.count),
         count,
-        ...(relatives === 0 ? {} : { relatives }),
-        ...(omittedCount === 0 ? {} : { omittedCount }),
-        ...(cancelledCount === 0 ? {} : { cancelledCount }),
-        ...(skippedCount === 0 ? {} : { skippedCount }),
-        ...(revivedRelatives === 0 ? {} : { revivedRelatives }),
+        ...Object.fromEntries(Object.entries(counts).filter(([, one]) => one > 0)),
         ...(unmatched.size === 0 ? {} : { unmatchedIds: [...unmatched] }),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
         refusedCounts: Object.fromEntries(
           [...Map.groupBy(refused, ({ code }) => code)].map(([code, { length }]) => [code, length]),
         ),
-        ...(overtakingCount > 0 && { overtakingCount }),
         cutOff,
         ...(uncertain.length > 0 && { uncertain }),
         notes,
@@ -279,12 +268,13 @@ export function createRedrive(options: RedriveOptions): Redrive {
           completeAudit(unfinished, { open, audit, clock }),
         )
       }
-      for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
+      for (const place of meant({ places: groups.map((group) => group.place) })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = await selectLetters(open, history, { request, redriveId })
           const approved = groupsToRedrive(plan, place, chosen)
           const guard = (batch: readonly DeadLetter[]): void => {
-            assertBatch(place, open, { letters: batch, approval, target })
+            const leadsBack = batch.some((letter) => open.isItself(open.targetOf(letter, target) ?? ''))
+            assertAllowed({ place, count: batch.length, leadsBack }, { approval, credentials, clock })
           }
           const parts = { open, audit, history, approval, redriveId, target, clock, signal, onUnaudited }
           reports.push(
@@ -299,7 +289,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       checkShape(given, { approval: 'any?', onProgress: 'function?' })
       const { approval, onProgress } = given
       let purged = 0
-      for (const place of meant({ places: [...new Set(groups.map((group) => group.place))] })) {
+      for (const place of meant({ places: groups.map((group) => group.place) })) {
         await changing(place, { request, approval }, async (open, history) => {
           const { chosen } = await selectLetters(open, history, { request, redriveId })
           const letters = approvedGroups(plan, place, chosen).flatMap((group) => group.letters)
@@ -326,15 +316,3 @@ function inAll({ total }: OpenPlace): string {
 
 const mayHideOthers =
   'it may have others behind those that were read, since it shows one dead letter of each ordering key at a time'
-const stayCancelled = 'cancelled messages are left out: to redrive them, select their ids or their cause'
-const staySkipped =
-  'dead letters that an operator has skipped are left out, since their work may have been done by hand: to redrive them, select their ids'
-
-const nearRetention =
-  'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'
-
-const becomeText =
-  'letters have headers that are numbers, tables or bytes, which their copies carry as text: check that their receiver accepts that'
-
-const isNotHere =
-  'dead letters that this redrive had started are missing: they were moved, or will reappear when the visibility timeout or lock of the interrupted process expires'

@@ -68,7 +68,7 @@ it('reports on resume the dead letters that were started and are now missing', a
   ])
   const { notes } = await redrive().plan({ places: [source], redriveId })
   expect(notes).toContainEqual(
-    expect.stringMatching(/^orders.dead: 1 dead letters that this redrive had started are missing/),
+    expect.stringMatching(/^orders.dead: 1 dead letter that this redrive had started is missing/),
   )
 })
 

@@ -77,7 +77,7 @@ it('warns of headers that become text on a transport that keeps no types', async
     })
   const place = brokerPlace({ transport: { ...transport, consumer: { subscribe } }, source, quietMs: 20 })
   const { notes } = await redrive({ places: [place] }).plan()
-  expect(notes).toContainEqual(expect.stringContaining('1 letters have headers that are numbers'))
+  expect(notes).toContainEqual(expect.stringContaining('1 letter has headers that are numbers'))
 })
 
 it('says when a search did not reach the end of a place', async () => {

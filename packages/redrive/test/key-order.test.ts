@@ -84,7 +84,7 @@ it('leaves the rest of a key behind a dead letter that stays, and moves other ke
 it('warns if a filter leaves out an earlier dead letter of a key', async () => {
   const { tool, ids } = await arrange(['a:X', 'a:Y', 'b:Y'])
   expect((await tool.plan({ messageIds: ids.slice(1) })).notes.join()).toContain(
-    '1 dead letters would overtake',
+    '1 dead letter would overtake',
   )
   expect((await tool.plan({ messageIds: ids.slice(0, 1) })).notes.join()).not.toContain('overtake')
 })

@@ -60,7 +60,7 @@ it('redrives a skipped dead letter only by its id, and names each id that select
     expect((await cli('redrive', ...filter, '--dry-run')).out).toBe('Nothing would move.')
   expect(await redrive('--cause', String(cause?.groupId), '--contract', 'job', '--all')).toMatchObject({
     code: 0,
-    err: expect.stringContaining('1 dead letters that an operator has skipped'),
+    err: expect.stringContaining('1 dead letter that an operator has skipped'),
   })
   for (const id of [other, listed]) await reach(id, { state: 'succeeded' })
   expect(shipped.toSorted()).toEqual(['listed', 'other'])
