@@ -1,5 +1,5 @@
 import { ArgumentError } from '@litebus/core'
-import { required, type StreamNotes } from '@litebus/core/adapter'
+import { required } from '@litebus/core/adapter'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
@@ -27,13 +27,7 @@ export interface AlarmOperations {
   acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
 }
 
-type Notes = Awaited<ReturnType<StreamNotes['list']>>
-
 const text = textRule(required.kind('text'))
-
-async function readNotes({ storage }: Context): Promise<Notes> {
-  return storage.subscriptions.streams.list()
-}
 
 /** Creates the operations on alarms. */
 export function createAlarmOperations(context: Context): AlarmOperations {
@@ -44,7 +38,7 @@ export function createAlarmOperations(context: Context): AlarmOperations {
         findings.flatMap(({ alarm }) => alarm?.name ?? []),
       )
       // A loss can be acknowledged while its service is stopped.
-      const losses = (await readNotes(context)).filter(({ fact }) =>
+      const losses = (await context.storage.subscriptions.streams.list()).filter(({ fact }) =>
         ['lost', 'missing', 'diverted', 'contested'].includes(fact),
       )
       const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
@@ -61,7 +55,7 @@ export function createAlarmOperations(context: Context): AlarmOperations {
 /** The acknowledgements, newest first. */
 export function alarmList(context: Context): List<AlarmEntry> {
   return async ({ limit, after: [time = Infinity, last = ''] = [] }) =>
-    (await readNotes(context))
+    (await context.storage.subscriptions.streams.list())
       .filter(({ value, stream }) => value < Number(time) || (value === Number(time) && stream > last))
       .sort((a, b) => b.value - a.value || (a.stream < b.stream ? -1 : 1))
       .flatMap(({ stream: name, value, by }) =>

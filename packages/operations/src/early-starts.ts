@@ -2,7 +2,7 @@
 import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
 import { portionsOf, stepWaitOf, type Family } from '@litebus/processing/internal'
 import { askFamilies } from './families/family.ts'
-import { isDenial } from './families/denial.ts'
+import { ifDenied } from './families/denial.ts'
 import { note, noteOnCount, noteOnIds, type Note } from './notes/note.ts'
 import type { Context } from './options.ts'
 import { filtersOf, type ChangeFilters } from './selection/select-messages.ts'
@@ -62,10 +62,7 @@ export async function noteOnEarlyStarts(
   const besideWaits: string[] = []
   const ofInbox = changes.filter(({ axis }) => axis === 'inbox')
   const found = await askFamilies(context, (family) => selectJobs(family, ofInbox)).catch(
-    (error: unknown) => {
-      if (!isDenial(context, error)) throw error
-      return undefined
-    },
+    ifDenied(context, undefined),
   )
   for (const { ids, withBackoff } of found ?? [])
     for (const some of portionsOf(ids))

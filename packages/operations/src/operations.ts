@@ -47,20 +47,16 @@ export function createOperations(options: OperationsOptions): Operations {
 
 function operationsOf(context: Context): Operations {
   const { storage, store, work } = context
-  const deadLetters = createDeadLetters(context)
   const axisOf = (axis: Axis): Axis => readRequest('activity', { axis }).axis
   const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
   return {
-    ...deadLetters,
+    ...createDeadLetters(context),
     ...createActions(context),
     ...createAudit(context),
     ...createListQueries(context),
     ...createSendQueries(context),
     ...createStepQueries(context),
-    ...createErasure(
-      context.partitioned?.with({ only: undefined }) ?? context,
-      context.partitioned ? createDeadLetters(context.partitioned.with({ only: undefined })) : deadLetters,
-    ),
+    ...createErasure(context.partitioned?.with({ only: undefined }) ?? context),
     ...createReplayOperations(context),
     ...createLimitOperations(context),
     ...createAlarmOperations(context),

@@ -144,7 +144,8 @@ export function readOptions(given: OperationsOptions): Context {
     : across({ ...partitionView, partitions, isStrict: false })
 }
 
-function isPartitioned(given: Partial<OperationsOptions> | undefined): boolean {
+/** Whether unchecked options have a partitioned storage. */
+export function isPartitioned(given: Partial<OperationsOptions> | undefined): boolean {
   return given?.storage?.partitions !== undefined
 }
 

@@ -51,9 +51,9 @@ export interface SagaDetails extends SagaSummary {
   /** A timeout has no timer while its message is in the inbox, or if an operator has deleted it. */
   readonly timeouts: readonly { readonly name: string; readonly timer: PendingTimer | undefined }[]
   /** Up to 20 dead letters with its key and tenant, in any group of the inbox: its steps, and the commands that it has sent. */
-  readonly deadLetters?: readonly MessageSummary[]
+  readonly deadLetters: readonly MessageSummary[]
   /** Up to 20 unfinished messages with its key and tenant, and up to 20 of its unfinished jobs. */
-  readonly awaits?: readonly MessageSummary[]
+  readonly awaits: readonly MessageSummary[]
 }
 
 /** Selects saga instances. A field that is `undefined` is refused. */

@@ -7,7 +7,7 @@ import { cancelledByOperator, controlRetentionMs } from '@litebus/core/internal'
 import { portionsOf } from '@litebus/processing/internal'
 import type { DeadLetter } from '@litebus/redrive'
 import type { Context } from './options.ts'
-import { isDenial } from './families/denial.ts'
+import { ifDenied } from './families/denial.ts'
 
 const batchesPerRead = 100
 
@@ -31,10 +31,7 @@ export function skippedAmong(
   axis: Axis,
   items: readonly WorkItem[],
 ): Promise<ReadonlySet<string>> {
-  return readSkips(context, axis, items).catch((error: unknown) => {
-    if (isDenial(context, error)) return new Set()
-    throw error
-  })
+  return readSkips(context, axis, items).catch(ifDenied(context, new Set<string>()))
 }
 
 async function readSkips(

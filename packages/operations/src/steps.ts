@@ -1,6 +1,6 @@
 import type { MessageSummary, StepRecord } from '@litebus/core/adapter'
 import { definedOptions, abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
-import { isDenial } from './families/denial.ts'
+import { ifDenied } from './families/denial.ts'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { isRetryingStep } from './selection/criteria.ts'
@@ -71,10 +71,7 @@ export async function stepFailureOf(
   message: MessageSummary,
 ): Promise<ExplainedMessage['stepFailure']> {
   if (!isRetryingStep(message)) return undefined
-  const steps = await readStepRecords(context, message.axis, message.id).catch((error: unknown) => {
-    if (isDenial(context, error)) return []
-    throw error
-  })
+  const steps = await readStepRecords(context, message.axis, message.id).catch(ifDenied(context, []))
   const step = steps.find(({ name }) => name === message.step?.name)
   return step?.failureCode === undefined
     ? undefined

@@ -7,6 +7,14 @@ export function isDenial({ storage }: Context, error: unknown): boolean {
   return hasCondition(storage.inbox, error, 'denied')
 }
 
+/** Creates a rejection handler that gives such a role a fallback. Any other error is thrown. */
+export function ifDenied<T>(context: Context, fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (isDenial(context, error)) return fallback
+    throw error
+  }
+}
+
 /** The note for such a role. Any other error is thrown. */
 export function noteOnDenial(context: Context, error: unknown): Note[] {
   if (!isDenial(context, error)) throw error

@@ -1,6 +1,7 @@
 /* Plans, results and the audit put the effects of an action into the same sentences. */
 import type { Effect, Effects } from '@litebus/core/adapter'
 import { selectedIn } from '@litebus/core/internal'
+import type { ActionPlan } from '../actions/plan-types.ts'
 import type { Action } from '../actions/types.ts'
 
 /** A rerun from a step has words of its own. */
@@ -58,6 +59,17 @@ export function describeEffects(
       return relatives ? `${subject}: ${formatCount(relatives)}.` : []
     }),
   ]
+}
+
+/** Says what a plan would do. The sentence on a refused one promises nothing. */
+export function describePlan(
+  action: Name,
+  { count, effects, refusal }: Pick<ActionPlan, 'count' | 'effects' | 'refusal'>,
+  formatCount: (count: number) => string = String,
+): string {
+  return refusal === undefined
+    ? describeEffects(action, effects, { isPlan: true, count, formatCount }).join(' ')
+    : `${countedFor(action, count, formatCount)} selected. Nothing would be changed.`
 }
 
 /** The number of all messages that change, whether they were selected or not. */

@@ -19,8 +19,3 @@ export class RefusedActionError extends InvalidOperationError {
 export function unchanged(refusal: string): string {
   return `${refusal.replace(/\.$/u, '')}. Nothing was changed`
 }
-
-/** @throws InvalidOperationError if there is a refusal. */
-export function throwRefusal(refusal: string | undefined): void {
-  if (refusal !== undefined) throw new InvalidOperationError(unchanged(refusal))
-}

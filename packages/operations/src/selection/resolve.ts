@@ -2,7 +2,7 @@
 import type { Axis, MessageState, WorkFilter } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, keyOfGroupCopy, statesOfOutcomes } from '@litebus/core/internal'
 import { groupIdOf } from '@litebus/redrive/internal'
-import { isDenial } from '../families/denial.ts'
+import { ifDenied } from '../families/denial.ts'
 import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import type { MessageSelection } from '../service-types.ts'
@@ -118,9 +118,6 @@ export async function readLineages(context: Context): Promise<string[]> {
   const found = await inEachStore(context, async ({ storage }) => {
     const { subscriptions, lineages = [] } = await storage.subscriptions.read()
     return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
-  }).catch((error: unknown) => {
-    if (isDenial(context, error)) return []
-    throw error
-  })
+  }).catch(ifDenied(context, []))
   return [...new Set([defaultGroup, ...found.flat()])]
 }

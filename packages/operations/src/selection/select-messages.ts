@@ -202,10 +202,7 @@ async function countBy(
       const name = { state, group, contract, tenant, step: step?.name }[by]
       if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1)
     }
-  return [...counts]
-    .map(([name, count]) => ({ name, count }))
-    .sort((a, b) => b.count - a.count)
-    .slice(0, 100)
+  return largestCounts([[...counts].map(([name, count]) => ({ name, count }))], 100)
 }
 
 /** Counts the selected messages among `maxRows` rows, or among fewer if the store cannot apply all criteria. */
