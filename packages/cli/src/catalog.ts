@@ -6,6 +6,7 @@ import { loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'
 import { openMysql } from './storages.ts'
 import { UsageError } from './usage-error.ts'
+import { plain, type Terminal } from './terminal.ts'
 
 /** One set of LiteBus tables. */
 interface Installation {
@@ -66,6 +67,13 @@ async function withClient<T>(url: string, work: (client: Client) => Promise<T>):
 export function sessionOf(settings: Settings): Promise<Session | undefined> {
   const { database = '' } = settings
   return (isMysqlUrl(database) ? mysqlSession(settings) : postgresSession(database)).catch(() => undefined)
+}
+
+/** Prints which database and tables a plan is for. */
+export async function tellDatabase(settings: Settings, terminal: Terminal): Promise<void> {
+  const { address } = (await sessionOf(settings)) ?? {}
+  if (address !== undefined)
+    terminal.err(plain(`Database ${address}, ${kindOfPlace(settings)} ${placeOf(settings)}`))
 }
 
 function postgresSession(url: string): Promise<Session | undefined> {

@@ -7,7 +7,7 @@ import { selectorOf } from '../database-url.ts'
 import { Locator } from '../locator.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { withoutSecrets } from '../said.ts'
-import { credentialsOf, readSettings, secretsOf, type Settings } from '../settings.ts'
+import { credentialsOf, readSettings, secretsOf, type Settings, type WithSettings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { loadEncryption } from '../load-encryption.ts'
@@ -31,15 +31,8 @@ interface ConsoleFlags {
   readonly withConfig?: readonly string[]
 }
 
-/** Adds `litebus console`. `withSettings` merges the given settings with the global ones. */
-export function addConsoleCommand(
-  program: Command,
-  terminal: Terminal,
-  withSettings: (
-    given: Settings,
-    work: (settings: Settings, json: boolean) => Promise<void>,
-  ) => Promise<void>,
-): void {
+/** Adds `litebus console`. */
+export function addConsoleCommand(program: Command, terminal: Terminal, withSettings: WithSettings): void {
   program
     .command('console')
     .description('serve the web console on 127.0.0.1 until interrupted')
@@ -79,7 +72,7 @@ export function addConsoleCommand(
       several('--application <user>', 'user of the application; may not redrive (LITEBUS_APPLICATION_USERS)'),
     )
     .action(({ application, ...flags }: ConsoleFlags & Pick<Settings, 'application'>) =>
-      withSettings(application === undefined ? {} : { application }, (settings, json) =>
+      withSettings({ application }, (settings, json) =>
         withSendingBus(flags.bus, ({ bus }) => serve(settings, terminal, { ...flags, bus }, json)),
       ),
     )

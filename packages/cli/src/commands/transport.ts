@@ -2,12 +2,10 @@ import type { PostgresQueue, PostgresQueues, QueueDeletion } from '@litebus/tran
 import type { Command } from 'commander'
 import { withTransportOptions } from '../broker-options.ts'
 import { openPostgresQueues } from '../connections.ts'
-import type { Settings } from '../settings.ts'
+import type { WithSettings } from '../settings.ts'
 import { ageOf, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { migrateSchema, warningsTo } from './migrate.ts'
-
-type Act = (options: Settings, work: (settings: Settings, json: boolean) => Promise<void>) => Promise<void>
 
 const deletions = {
   purge: {
@@ -49,7 +47,7 @@ const auditColumns: readonly Column<QueueDeletion>[] = [
 ]
 
 /** Adds `litebus transport` and its commands. */
-export function addTransportCommands(program: Command, terminal: Terminal, act: Act): void {
+export function addTransportCommands(program: Command, terminal: Terminal, act: WithSettings): void {
   const parent = withTransportOptions(
     program.command('transport').description('queues of the PostgreSQL transport, by default in --database'),
   )

@@ -9,10 +9,11 @@ import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
 import { resolveFilter, unmatchedIdsOf } from './near-match.ts'
 import type { ActOptions } from './options.ts'
-import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
+import { coversAll, isOnlyPlan } from './plans.ts'
 import { addReport, inRounds, unhandledGroup, unknownOutcomes } from './rounds.ts'
 import { reportTable } from './tables.ts'
 import { openTool, type OpenTool } from './tool.ts'
+import { tellDatabase } from '../catalog.ts'
 
 /** Allows no change to any place. */
 const noApproval: Approval = { approver: '', reason: '', scope: [], expiresAt: new Date(0) }
@@ -42,7 +43,7 @@ export async function redrive(
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
   if (plan.count === 0) await tool.awaitStandby()
-  if (!json) tellDatabase(tool, settings, terminal)
+  if (!json) await tellDatabase(settings, terminal)
   // A resumed redrive has moved some of its ids already.
   const hasAllIds = resume !== undefined || tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
@@ -157,7 +158,7 @@ export async function purge(
   await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
   const plan = await tool.redrive.plan({ ...(await resolveFilter(options, tool, terminal)), forPurge: true })
   if (plan.count === 0) await tool.awaitStandby()
-  if (!json) tellDatabase(tool, settings, terminal)
+  if (!json) await tellDatabase(settings, terminal)
   const hasAllIds = tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
     return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds

@@ -6,7 +6,7 @@ import { UsageError } from '../usage-error.ts'
 import { resolveFilter } from './near-match.ts'
 import { spellingsOf, type LetterOptions } from './options.ts'
 import { groupTable, letterTable, tellErrors } from './tables.ts'
-import { openTool } from './tool.ts'
+import { openTool, isStore } from './tool.ts'
 
 /** Prints dead letters grouped by cause. */
 export async function groups(
@@ -99,10 +99,9 @@ export async function show(
   const shown: Shown[] = []
   for (const letter of letters) {
     const { place } = letter
-    const isStored = place === 'inbox' || place === 'outbox'
-    if (headers && !isStored)
+    if (headers && !isStore(place))
       terminal.err(`--headers does not apply to ${plain(place)}, which is on a broker`)
-    const payload = headers && isStored ? await operations?.payload(place, letter.messageId) : undefined
+    const payload = headers && isStore(place) ? await operations?.payload(place, letter.messageId) : undefined
     shown.push({ ...letter, headers: payload?.headers })
   }
   terminal.out(json ? toJson(shown) : shown.map(detailsOf).join('\n\n'))

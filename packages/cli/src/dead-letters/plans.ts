@@ -1,11 +1,8 @@
 import type { RedrivePlan } from '@litebus/redrive'
 import { maxLimit } from '@litebus/redrive/internal'
-import { kindOfPlace, placeOf } from '../catalog.ts'
-import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import type { ActOptions } from './options.ts'
 import { groupTable, tellErrors } from './tables.ts'
-import type { OpenTool } from './tool.ts'
 
 /**
  * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
@@ -73,14 +70,4 @@ export function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Te
   }
   const untold = refusedCount - refused.length
   if (untold > 0) terminal.err(`${String(untold)} more stay where they are`)
-}
-
-/** Prints which database and tables a plan is for. */
-export function tellDatabase(
-  { address }: Pick<OpenTool, 'address'>,
-  settings: Settings,
-  terminal: Terminal,
-): void {
-  if (address !== undefined)
-    terminal.err(plain(`Database ${address}, ${kindOfPlace(settings)} ${placeOf(settings)}`))
 }

@@ -24,8 +24,6 @@ export interface OpenTool extends AsyncDisposable {
   readonly awaitStandby: () => Promise<void>
   /** Undefined without a database. */
   readonly operations: Operations | undefined
-  /** Host, port and name of the database; undefined if it could not be reached. */
-  readonly address: string | undefined
   /** All configured places. */
   readonly places: readonly Pick<DeadLetterPlace, 'name' | 'principal'>[]
   /**
@@ -53,7 +51,7 @@ export async function openTool(
     await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
   }
   try {
-    const { user = await homeUserOf(settings), address } = (await sessionOf(settings)) ?? {}
+    const { user = await homeUserOf(settings) } = (await sessionOf(settings)) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
     const withoutUser: string[] = []
@@ -92,7 +90,6 @@ export async function openTool(
         if (changes) await storage?.operations.awaitStandby?.()
       },
       operations,
-      address,
       async progressOf(redriveId) {
         let progress: Progress | undefined
         for await (const { step, target } of audit.read({ redriveId })) {

@@ -3,7 +3,7 @@ import { commandLine, type Flags } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { withServices } from './services.ts'
-import { actorOf } from './workers.ts'
+import { actorOf } from '../confirmation.ts'
 
 /** Ends the alarms of the named streams and queues, or all that the instances report. */
 export async function acknowledge(

@@ -1,20 +1,17 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
-import { flagOf, sessionOf } from '../catalog.ts'
+import { flagOf, tellDatabase } from '../catalog.ts'
 import { planLine, quoted, type Flags } from '../command-line.ts'
-import { confirmCount } from '../confirmation.ts'
-import { tellDatabase } from '../dead-letters/plans.ts'
+import { confirmCount, approvalOf } from '../confirmation.ts'
 import { json as toJson, plain, table } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
-import { approvalOf, type ActionOptions } from './perform.ts'
+import type { ActionOptions } from './perform.ts'
 import { receiversOf } from './receivers.ts'
 import { criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 import { tellUnmatched } from '../unmatched-ids.ts'
 import { UsageError } from '../usage-error.ts'
 
-type Options = ActionOptions &
-  SelectionOptions &
-  Pick<Erasure, 'correlationId' | 'cancelUnfinished' | 'followUps'>
+type Options = ActionOptions & SelectionOptions & Pick<Erasure, 'cancelUnfinished' | 'followUps'>
 
 /** Ids in one suggested command. */
 const mostIds = 1000
@@ -34,10 +31,9 @@ const kinds = Object.keys(labels) as (keyof ErasureCounts)[]
 /** Counts, confirms and erases. Returns false if content remains. */
 export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   const { operations, settings, terminal, json, options } = invocation
-  const { correlationId, followUps, cancelUnfinished, confirm, dryRun = false } = options
+  const { followUps, cancelUnfinished, confirm, dryRun = false } = options
   const erasure = definedOptions<Erasure>({
     ...criteriaOf(options, terminal),
-    correlationId,
     cancelUnfinished,
     followUps,
   })
@@ -53,7 +49,7 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
     )
   const approval = dryRun ? undefined : approvalOf(invocation)
   let result = await operations.previewErasure(erasure)
-  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
+  if (!json) await tellDatabase(settings, terminal)
   // The number of remnants changes all the time, so a script could not confirm it. A result belongs to the row of its child.
   const count = Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }).reduce(
     (sum, one) => sum + one,
@@ -95,12 +91,7 @@ async function unknownIds(
 
 /** Only a plan is suggested, since a wider selection can have workflows whose warnings the operator has not seen. */
 function commandFor(erasure: Erasure, { reason, approver }: Options, scope: Flags): string {
-  const { correlationId, followUps, cancelUnfinished } = erasure
-  const flags = {
-    'correlation-id': correlationId,
-    'follow-ups': followUps,
-    'cancel-unfinished': cancelUnfinished,
-  }
+  const flags = { 'follow-ups': erasure.followUps, 'cancel-unfinished': erasure.cancelUnfinished }
   return planLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason }, scope)
 }
 

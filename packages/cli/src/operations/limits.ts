@@ -5,7 +5,8 @@ import { json as toJson, table, type Column } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
 import { timeOf, type Invocation } from './invocation.ts'
-import { actorOf, untilConfirmed, type ControlOptions } from './workers.ts'
+import { untilConfirmed, type ControlOptions } from './workers.ts'
+import { actorOf, approvalOf } from '../confirmation.ts'
 
 interface LimitOptions extends ControlOptions {
   readonly concurrency?: string
@@ -30,11 +31,8 @@ function overrideOf({ limitChange, pendingInstances = 0 }: LimitStatus): string 
 export async function setLimits(invocation: Invocation<LimitOptions>): Promise<boolean> {
   const { operations, argument: group = '', options } = invocation
   const patch = patchOf(options)
-  if (options.reason === undefined)
-    throw new UsageError(
-      'expected --reason, found none: it tells other operators when they can reset the limits',
-    )
-  await operations.setLimits({ group, actor: actorOf(invocation), reason: options.reason, ...patch })
+  const approval = approvalOf(invocation, 'it tells other operators when they can reset the limits')
+  await operations.setLimits({ group, ...approval, ...patch })
   return confirm(invocation)
 }
 

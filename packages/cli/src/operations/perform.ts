@@ -1,14 +1,12 @@
 import type { Action, ActionPlan } from '@litebus/operations'
 import type { Command } from 'commander'
-import { countedFor, describeEffects, unchanged } from '@litebus/operations/internal'
-import { sessionOf } from '../catalog.ts'
-import { confirmCount } from '../confirmation.ts'
-import { tellDatabase } from '../dead-letters/plans.ts'
+import { countedFor, describeEffects, unchanged, describePlan } from '@litebus/operations/internal'
+import { tellDatabase } from '../catalog.ts'
+import { confirmCount, approvalOf } from '../confirmation.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
-import { actorOf } from './workers.ts'
 import { tellUnmatched } from '../unmatched-ids.ts'
 import { describeRefusal, inSentences, said } from '../words.ts'
 
@@ -62,14 +60,12 @@ export async function perform(
   await tellPlan(invocation, plan)
   const hasAllIds = tellUnmatched(plan.unmatchedIds, terminal)
   if (refusal !== undefined && !dryRun) throw new UsageError(unchanged(said(refusal)))
-  const intent = describeEffects(name, plan.effects, { isPlan: true, count }).join(' ')
+  const intent = describePlan(name, { ...plan, count })
   if (count < plan.count) terminal.err(`--up-to leaves out ${countedFor(name, plan.count - count)}`)
   if (dryRun || (count === 0 && name !== 'unsubscribe')) {
     // An earlier run of this command may have done the work, without reaching a synchronous standby.
     if (!dryRun) await invocation.storage.operations.awaitStandby?.()
-    const text =
-      refusal === undefined ? intent : `${countedFor(name, count)} selected. Nothing would be changed.`
-    terminal.out(json ? toJson(inSentences({ ...plan, count })) : text)
+    terminal.out(json ? toJson(inSentences({ ...plan, count })) : intent)
     return { plan, count, isComplete: hasAllIds, hasAllIds }
   }
   terminal.err(intent)
@@ -96,7 +92,7 @@ export async function tellPlan(
   { settings, terminal, json, options }: Invocation<ActionOptions>,
   { notes, omitted, refusal }: ActionPlan,
 ): Promise<void> {
-  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
+  if (!json) await tellDatabase(settings, terminal)
   for (const note of [...notes, ...omitted]) terminal.err(plain(said(note)))
   if (refusal !== undefined && options.dryRun === true) terminal.err(plain(describeRefusal(refusal)))
 }
@@ -107,15 +103,4 @@ function adviceOnMissed(name: Action['action'], { again = false }: ActionOptions
   return again || name === 'signal'
     ? 'Repeat the command only for those that it has missed; litebus audit --ids lists the others.'
     : 'Repeat the command for those that have moved on meanwhile.'
-}
-
-/** Who approves a change, and why. */
-export function approvalOf(invocation: Pick<Invocation<ActionOptions>, 'options' | 'terminal'>): {
-  actor: string
-  reason: string
-} {
-  const { reason } = invocation.options
-  if (reason === undefined)
-    throw new UsageError('expected --reason, found none: it is written to the audit log')
-  return { actor: actorOf(invocation), reason }
 }

@@ -85,7 +85,7 @@ export async function showSaga(invocation: OnInstance<{ readonly state?: boolean
       ),
     )
   if (state !== undefined) terminal.out(`State: ${escaped(state)}`)
-  const { deadLetters = [], awaits = [], isStuck = false } = details
+  const { deadLetters, awaits, isStuck = false } = details
   const messages = [...deadLetters, ...awaits]
   if (isStuck) terminal.out('Stuck: a message for it is a dead letter, or job reports will not come.')
   if (messages.length === 0) return

@@ -46,16 +46,13 @@ function parseState(text: string): string {
   return state
 }
 
-function parseWhy(text: string): SelectionOptions['why'] {
-  const why = whys.find((one) => dashed(one) === dashed(text))
-  if (why === undefined) throw new InvalidArgumentError(`expected one of ${reasons}.`)
-  return why
-}
-
-function parseOutcome(text: string): SelectionOptions['outcome'] {
-  const outcome = messageOutcomes.find((one) => dashed(one) === dashed(text))
-  if (outcome === undefined) throw new InvalidArgumentError(`expected one of ${outcomes}.`)
-  return outcome
+/** Accepts one of some names, as options or as JSON spell them. */
+function oneOf<Name extends string>(names: readonly Name[]): (text: string) => Name {
+  return (text) => {
+    const name = names.find((one) => dashed(one) === dashed(text))
+    if (name === undefined) throw new InvalidArgumentError(`expected one of ${names.map(dashed).join(', ')}.`)
+    return name
+  }
 }
 
 function parsePayload(text: string): MessageSelection['payload'] {
@@ -73,7 +70,9 @@ const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
   outbox: () => new Option('--outbox', 'use the outbox instead of the inbox'),
   state: () => new Option('--state <state>', states).argParser(parseState),
   outcome: () =>
-    new Option('--outcome <outcome>', `only what has ended in this way: ${outcomes}`).argParser(parseOutcome),
+    new Option('--outcome <outcome>', `only what has ended in this way: ${outcomes}`).argParser(
+      oneOf(messageOutcomes),
+    ),
   message: () => several('--message <id>', 'only these message ids'),
   key: () => new Option('--key <key>', 'only this ordering key, or key of a timer or saga'),
   tenant: () => new Option('--tenant <id>', "only this tenant; '' for none"),
@@ -101,7 +100,7 @@ const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
   cause: () =>
     new Option('--cause <id>', 'only the dead letters of this cause, by its id in "dead-letters groups"'),
   error: () => new Option('--error <text>', 'only if the last failure has this code, or contains this text'),
-  why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(parseWhy),
+  why: () => new Option('--why <reason>', `only this reason for waiting: ${reasons}`).argParser(oneOf(whys)),
   step: () => new Option('--step <name>', 'only workflows with this current step'),
   encryptionKey: () => new Option('--encryption-key <id>', 'only what needs this encryption key'),
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { confirmed, guarded, type ActionOptions } from '../operations/perform.ts'
-import type { Settings } from '../settings.ts'
+import type { Settings, WithSettings } from '../settings.ts'
 import { json as toJson, table, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { approve, type PartitionCommandContext } from './approval.ts'
@@ -11,19 +11,12 @@ import { recordOf } from './storage.ts'
 type Options = ActionOptions & Pick<Settings, 'application'>
 
 /** Adds `litebus partitions`. */
-export function addPartitionCommands(
-  program: Command,
-  terminal: Terminal,
-  withSettings: (
-    options: Pick<Settings, 'application'>,
-    work: (settings: Settings, json: boolean) => Promise<void>,
-  ) => Promise<void>,
-): void {
+export function addPartitionCommands(program: Command, terminal: Terminal, withSettings: WithSettings): void {
   const withRun = (
     { application, ...options }: Options,
     work: (run: PartitionCommandContext) => Promise<void>,
   ): Promise<void> =>
-    withSettings(application === undefined ? {} : { application }, async (settings, json) => {
+    withSettings({ application }, async (settings, json) => {
       const partitions = settings.exported?.partitions
       if (partitions === undefined)
         throw new UsageError(

@@ -1,14 +1,12 @@
 import type { Command } from 'commander'
 import { withBrokerOptions } from '../broker-options.ts'
 import { seconds } from '../option-parsers.ts'
-import type { Settings } from '../settings.ts'
+import type { Settings, WithSettings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
 import type { VerifyOptions } from './verify.ts'
 
-type Act = (options: Settings, work: (settings: Settings, json: boolean) => Promise<boolean>) => Promise<void>
-
 /** Adds `litebus verify`. */
-export function addVerifyCommand(program: Command, terminal: Terminal, act: Act): void {
+export function addVerifyCommand(program: Command, terminal: Terminal, act: WithSettings): void {
   withBrokerOptions(program.command('verify'))
     .description('test a broker with two temporary services')
     .option('--prefix <text>', 'beginning of the names that it creates', 'litebus-verify')
