@@ -7,11 +7,6 @@ export interface WatchedPartitions {
   readonly watchers: Set<Map<string, Error>>
 }
 
-/** Whether unchecked options have a partitioned storage. */
-export function isPartitioned(options: { readonly storage?: OperationsStorage } | undefined): boolean {
-  return options?.storage?.partitions !== undefined
-}
-
 /** A view of a partitioned storage that reports its outages to the pages that are being rendered. */
 export function watched(given: OperationsStorage): {
   readonly storage: OperationsStorage

@@ -56,14 +56,9 @@ export function requestedPage(
   return { limit: pageSize, after: query.get(cursor) ?? undefined }
 }
 
-/** Where the requested page starts, in a list that has no cursor. */
-function requestedOffset({ query }: Visit, cursor = 'after'): number {
-  return Math.max(0, Math.trunc(Number(query.get(cursor))) || 0)
-}
-
 /** The requested page of a list that has been read from its start. */
-export function slicePage<T>(visit: Visit, all: readonly T[], cursor?: string): Page<T> {
-  const start = requestedOffset(visit, cursor)
+export function slicePage<T>({ query }: Visit, all: readonly T[]): Page<T> {
+  const start = Math.max(0, Math.trunc(Number(query.get('after'))) || 0)
   const end = start + pageSize
   return { items: all.slice(start, end), ...(end < all.length && { next: String(end) }) }
 }

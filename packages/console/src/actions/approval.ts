@@ -15,6 +15,12 @@ function needsCount(name: Name, total: number): boolean {
   return total > 1 || name === 'redrive' || permissionsFor(name).includes('purge')
 }
 
+/** @throws HttpError if the guard refuses the database role of the console. */
+export async function requireOperator({ operations, read }: Visit, purpose: string): Promise<void> {
+  const refusal = await read(operations.redriveRefusal())
+  if (refusal !== undefined) throw new HttpError(409, `This console may not ${purpose}: ${refusal}.`)
+}
+
 /** The URL to which the form of a plan posts. */
 export function confirmationUrl(query: URLSearchParams, { bounds, effects }: ActionPlan): string {
   const target = new URLSearchParams(query)

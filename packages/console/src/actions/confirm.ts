@@ -1,26 +1,25 @@
-import type { Action, ActionPlan } from '@litebus/operations'
-import { choices, countedFor, describeEffects } from '@litebus/operations/internal'
+import type { Action } from '@litebus/operations'
+import { choices, countedFor, describePlan } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
-import { actionForm, detail, link, notice, urlOf, card } from '../ui/components.ts'
+import { actionForm, detail, notice, urlOf, card } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { selectionFacts } from '../ui/filters.ts'
 import { formatCount, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import {
   planCard,
   planLayout,
-  selectionSummary,
   choiceRows,
   isChosen,
   refusalNotice,
   type PlanRows,
+  selectionRow,
 } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { approvalOf, confirmationUrl, approvalFields } from './approval.ts'
 import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
-import { readSelection, selectionUrl } from './selection.ts'
+import { readSelection } from './selection.ts'
 import { selectedCard } from './selected-messages.ts'
 import { stepChoicePage, unchosenStep } from './step-choice.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
@@ -47,7 +46,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
     content: planLayout(
       [
         planCard(
-          headingOf(ofStep ? 'rerunFromStep' : name, plan),
+          describePlan(ofStep ? 'rerunFromStep' : name, plan, formatCount),
           {
             ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
             ...choiceRows(visit, plan.choices, switches),
@@ -82,16 +81,6 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
         ),
     ),
   }
-}
-
-/** The heading of a plan. That of a refused one promises nothing. */
-export function headingOf(
-  name: Action['action'] | 'rerunFromStep',
-  { count, effects, refusal }: ActionPlan,
-): string {
-  return refusal === undefined
-    ? describeEffects(name, effects, { isPlan: true, formatCount }).join(' ')
-    : `${countedFor(name, count, formatCount)} selected. Nothing would be changed.`
 }
 
 /** Performs an action within the bounds of its plan. */
@@ -132,15 +121,8 @@ function subjectOf(request: Request): PlanRows {
     return { Timer: searchLink(request.key), Contract: request.contract, Tenant: request.tenant }
   if (request.action === 'unsubscribe') return { Contract: request.contract, Group: request.group }
   const { action, ...selection } = request
-  const { ids, state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } =
-    selection
-  return {
-    Selection: selectionSummary(
-      selectionFacts({ ...selection, state }),
-      ids,
-      link(selectionUrl('messages', { ...selection, state }), 'Show the selection'),
-    ),
-  }
+  const { state = action === 'skip' ? 'parked' : action === 'rerun' ? 'succeeded' : undefined } = selection
+  return { Selection: selectionRow({ ...selection, state }) }
 }
 
 function timeField(now: number): Content {

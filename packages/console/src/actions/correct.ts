@@ -4,7 +4,7 @@ import { describeNote } from '@litebus/operations'
 import { HttpError, messageOf, statusOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { readPayload } from '../pages/payload.ts'
-import { actionForm, detail, link, reasonField, urlOf } from '../ui/components.ts'
+import { actionForm, link, reasonField, urlOf, payloadField } from '../ui/components.ts'
 import { element, tag } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
@@ -14,6 +14,7 @@ import { asTypedField, explainingSchema, requireExactNumbers } from './as-typed.
 import { catalog } from './catalog.ts'
 import { resultQuery } from './result.ts'
 import { consoleWords } from '../ui/words.ts'
+import { requireOperator } from './approval.ts'
 
 /** In a URL-encoded form, one byte of a payload can take six. */
 export const maxCorrectionBytes: number = 8 * maxPayloadBytes
@@ -24,16 +25,15 @@ const digestOf = (body: Uint8Array): string => createHash('sha256').update(body)
 export async function correctionPage(visit: Visit): Promise<View> {
   const { operations } = visit
   const { axis, id, body } = await readPayload(visit)
-  const refusal = await visit.read(operations.redriveRefusal())
-  if (refusal !== undefined) throw new HttpError(409, `This console may not correct payloads: ${refusal}.`)
+  await requireOperator(visit, 'correct payloads')
   const value = editableText(body)
-  const { notes, refusal: ofPlan } = await visit
+  const { notes, refusal } = await visit
     .read(operations.preview({ action: 'correct', axis, id, body }))
     .catch((error: unknown) => {
       if (statusOf(error) !== 400) throw error
       return { notes: [`The stored payload is invalid: ${messageOf(error)}`], refusal: undefined }
     })
-  if (ofPlan !== undefined) throw new HttpError(409, describeNote(ofPlan, consoleWords))
+  if (refusal !== undefined) throw new HttpError(409, describeNote(refusal, consoleWords))
   const { label } = catalog.correct
   return {
     heading: label,
@@ -48,21 +48,10 @@ export async function correctionPage(visit: Visit): Promise<View> {
         label,
         // Not in the URL, where an access log would keep it.
         element('input', { type: 'hidden', name: 'digest', value: digestOf(body) }),
-        tag(
-          'label',
-          'Payload',
-          element(
-            'textarea',
-            {
-              name: 'body',
-              rows: 14,
-              required: true,
-              spellcheck: 'false',
-              autocomplete: 'off',
-            },
-            value,
-          ),
-          detail('The message keeps its place in its ordering key, and the original payload is kept.'),
+        payloadField(
+          14,
+          'The message keeps its place in its ordering key, and the original payload is kept.',
+          value,
         ),
         asTypedField(),
         reasonField(visit),

@@ -6,12 +6,11 @@ import type {
   MessageSummary,
   Page,
 } from '@litebus/operations'
-import { isOfUnfinished } from '../pages/state-tabs.ts'
 import { button, urlOf, type Query } from '../ui/components.ts'
 import { element, type Content } from '../ui/elements.ts'
 import type { Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
-import { selectionUrl, unfinished, type Filters } from './selection.ts'
+import { selectionUrl, unfinished, type Filters, isOfUnfinished } from './selection.ts'
 import { stepChoiceRoute, unchosenStep } from './step-choice.ts'
 
 /** Whether a user may perform an action. */

@@ -1,6 +1,6 @@
 /* The choices of a rerun. They are in the URL, so that the plan and its confirmation always follow what is visible. */
 import type { RerunRequest, ActionPlan, NoteCode } from '@litebus/operations'
-import { buttons, currentUrl, detail, button } from '../ui/components.ts'
+import { buttons, currentUrl, detail, button, choiceButton, keptParameters } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { onOrOff, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
@@ -22,34 +22,22 @@ export function rerunChoices(visit: Visit, { sent = [], omitted, refusal }: Acti
     const target = new URLSearchParams(query)
     target.set('send', isSent ? name : '')
     for (const other of sends ?? []) if (other !== name) target.append('send', other)
-    return element(
-      'a.button',
-      {
-        href: `?${target.toString()}`,
-        'aria-current': sends?.includes(name) === isSent ? 'true' : undefined,
-      },
+    return choiceButton(
+      `?${target.toString()}`,
+      sends?.includes(name) === isSent,
       isSent ? 'Send again' : 'Withhold',
     )
   }
   const contracts = [...new Set([...sent.map(({ name }) => name), ...(sends ?? [])])]
   return {
-    'Follow-ups': buttons(
-      element(
-        'a.button',
-        { href: currentUrl(visit, { send: '' }), 'aria-current': sends?.length === 0 ? 'true' : undefined },
-        'Send nothing',
-      ),
-    ),
+    'Follow-ups': buttons(choiceButton(currentUrl(visit, { send: '' }), sends?.length === 0, 'Send nothing')),
     ...Object.fromEntries(
       contracts.map((name) => [`Follow-up ${name}`, buttons(fateLink(name, false), fateLink(name, true))]),
     ),
     'Other follow-ups': [
-      element(
+      tag(
         'form.search',
-        {},
-        [...query].map(
-          ([name, value]) => name !== 'service' && element('input', { type: 'hidden', name, value }),
-        ),
+        keptParameters(query),
         element('input', { name: 'send', placeholder: 'Contract', 'aria-label': 'Another contract to send' }),
         tag('button', 'Add'),
       ),

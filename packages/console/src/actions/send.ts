@@ -14,6 +14,7 @@ import {
   reasonField,
   table,
   urlOf,
+  payloadField,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -21,6 +22,7 @@ import { messageLink } from '../ui/messages.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { View, Visit } from '../visit.ts'
 import { asTypedField, describePadding, doubtOf, explainingSchema } from './as-typed.ts'
+import { requirePermissions } from '../http/access.ts'
 
 const heading = 'New job'
 
@@ -86,8 +88,7 @@ function contractList(contracts: readonly SendableContract[]): Content {
 async function readOriginal({ query, access, operations, read }: Visit): Promise<Original | undefined> {
   const id = query.get('copy')
   if (id === null) return undefined
-  if (!access.permissions.includes('payloads'))
-    throw new HttpError(403, 'You need the "payloads" permission for this.')
+  requirePermissions(access, ['payloads'])
   const details = await read(operations.message('inbox', id))
   const stored = details && (await read(operations.payload('inbox', id)))
   if (details === undefined || stored === undefined)
@@ -156,16 +157,7 @@ function form(visit: Visit, contract: SendableContract, original: Original | und
     element('input', { type: 'hidden', name: 'id', value: uuidV7() }),
     tag(
       'div.payload-field',
-      tag(
-        'label',
-        'Payload',
-        element(
-          'textarea',
-          { name: 'body', rows: 10, required: true, spellcheck: 'false', autocomplete: 'off' },
-          original?.payload,
-        ),
-        detail('In JSON. For a job without a payload, enter null.'),
-      ),
+      payloadField(10, 'In JSON. For a job without a payload, enter null.', original?.payload),
       exampleList(contract),
     ),
     tag(

@@ -1,26 +1,25 @@
 import type { MessageSelection } from '@litebus/operations'
+import { describePlan } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
-import { actionForm, detail, link, reasonField, urlOf } from '../ui/components.ts'
+import { actionForm, detail, reasonField, urlOf, payloadField } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { selectionFacts } from '../ui/filters.ts'
-import { counted } from '../ui/format.ts'
+import { counted, formatCount } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import {
   parameterForm,
   planCard,
   planLayout,
-  selectionSummary,
   choiceRows,
   isChosen,
   refusalNotice,
+  selectionRow,
 } from '../ui/plan.ts'
 import { pageSize, type View, type Visit } from '../visit.ts'
-import { approvalOf, confirmationUrl, approvalFields } from './approval.ts'
+import { approvalOf, confirmationUrl, approvalFields, requireOperator } from './approval.ts'
 import { asTypedField, explainingSchema, requireExactNumbers } from './as-typed.ts'
-import { readSelection, selectionUrl } from './selection.ts'
+import { readSelection } from './selection.ts'
 import { resultQuery } from './result.ts'
-import { headingOf } from './confirm.ts'
 
 function addressOf({ query }: Visit): Record<'id' | 'step' | 'signal', string> {
   const { id = '', step = '', signal = '' } = Object.fromEntries(query)
@@ -34,7 +33,7 @@ export async function signalPage(visit: Visit): Promise<View> {
   const details = await read(operations.message('inbox', id))
   if (details?.steps?.some(({ name, signals }) => name === step && signals?.includes(signal)) !== true)
     throw new HttpError(409, 'This step does not wait for this signal. Reload the page of its message.')
-  await requireOperator(visit)
+  await requireOperator(visit, 'send signals')
   return {
     heading: 'Send signal',
     section: 'workflows',
@@ -81,13 +80,9 @@ export async function signalsPage(visit: Visit): Promise<View> {
     section: 'workflows',
     content: planLayout(
       planCard(
-        plan ? headingOf('signal', plan) : 'Name the signal to see its plan.',
+        plan ? describePlan('signal', plan, formatCount) : 'Name the signal to see its plan.',
         {
-          Selection: selectionSummary(
-            selectionFacts(selection),
-            selection.ids,
-            link(selectionUrl('messages', selection), 'Show the selection'),
-          ),
+          Selection: selectionRow(selection),
           Signal: parameterForm({ ...visit, query }, 'signal', 'Contract of the signal'),
           ...choiceRows(visit, plan?.choices ?? [], ['keepIfFailed']),
         },
@@ -137,26 +132,10 @@ async function awaitedSignal(selection: MessageSelection, visit: Visit): Promise
   return details?.steps?.flatMap(({ signals = [] }) => signals)[0]
 }
 
-async function requireOperator({ operations, read }: Visit): Promise<void> {
-  const refusal = await read(operations.redriveRefusal())
-  if (refusal !== undefined) throw new HttpError(409, `This console may not send signals: ${refusal}.`)
-}
-
 function payloadFields(visit: Visit, signal: string): Content {
   const version = visit.versionOf(signal)
   return [
-    tag(
-      'label',
-      'Payload',
-      element('textarea', {
-        name: 'body',
-        rows: 8,
-        required: true,
-        spellcheck: 'false',
-        autocomplete: 'off',
-      }),
-      detail('Unless the console has this contract, only the JSON syntax is checked.'),
-    ),
+    payloadField(8, 'Unless the console has this contract, only the JSON syntax is checked.'),
     tag(
       'label',
       'Version of the contract',

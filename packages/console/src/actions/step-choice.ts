@@ -1,5 +1,5 @@
 /* The page before the plan of a rerun from a step. No button chooses that step, since a later step may have undone an earlier one. */
-import { button, card, notice, table } from '../ui/components.ts'
+import { button, card, notice, table, currentUrl } from '../ui/components.ts'
 import { tag } from '../ui/elements.ts'
 import { parameterForm } from '../ui/plan.ts'
 import { withReadableTimes } from '../ui/words.ts'
@@ -24,11 +24,6 @@ export async function stepChoicePage(visit: Visit): Promise<View> {
   const first = items.find(({ message }) => message.step !== undefined) ?? items[0]
   const details = first && (await read(operations.message('inbox', first.message.id)))
   const steps = (details?.steps ?? []).filter(({ state }) => state !== 'unreceived').slice(0, shownSteps)
-  const planFrom = (name: string): string => {
-    const target = new URLSearchParams(query)
-    target.set('from-step', name)
-    return `?${target.toString()}`
-  }
   return {
     heading: 'Rerun from a step',
     content: [
@@ -48,7 +43,8 @@ export async function stepChoicePage(visit: Visit): Promise<View> {
         table(steps, 'The selection has no stored steps.', {
           Step: ({ name }) => name,
           State: ({ text }) => withReadableTimes(text),
-          Action: ({ name }) => button(planFrom(name), 'Plan from here…'),
+          Action: ({ name }) =>
+            button(currentUrl(visit, { page: 'rerun', 'from-step': name }), 'Plan from here…'),
         }),
       ),
       card('Another step', parameterForm({ ...visit, query }, 'from-step', 'First step to repeat')),

@@ -1,7 +1,7 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import type { PlannedStep, StepRerunRequest } from '@litebus/operations'
-import { button, buttons, card, link, table, urlOf } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { button, buttons, card, link, table, urlOf, choiceButton } from '../ui/components.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { onOrOff, parameterForm, selectionSummary, type PlanRows } from '../ui/plan.ts'
@@ -57,12 +57,9 @@ export function plannedSteps(
   const renewal = ({ name, kind }: PlannedStep): Content =>
     buttons(
       [false, true].map((isNew) =>
-        element(
-          'a.button',
-          {
-            href: urlWith('renew-step', name, isNew),
-            'aria-current': renew.includes(name) === isNew ? 'true' : undefined,
-          },
+        choiceButton(
+          urlWith('renew-step', name, isNew),
+          renew.includes(name) === isNew,
           `${isNew ? 'New' : 'Same'} ${kind === 'signal' ? 'signal' : 'stepId'}`,
         ),
       ),

@@ -110,8 +110,8 @@ export async function sagaPage(visit: Visit): Promise<View> {
           'Pending jobs': String(instance.pendingJobs),
         }),
       ),
-      card('Dead letters', messageTable(visit, instance.deadLetters ?? [], 'None has its key.')),
-      card('Unfinished messages and jobs', messageTable(visit, instance.awaits ?? [], 'None.')),
+      card('Dead letters', messageTable(visit, instance.deadLetters, 'None has its key.')),
+      card('Unfinished messages and jobs', messageTable(visit, instance.awaits, 'None.')),
       state === undefined
         ? card(
             'State',

@@ -1,12 +1,5 @@
 import { definedOptions } from '@litebus/core/internal'
-import type {
-  TimerCriteria,
-  Page,
-  PendingTimer,
-  Schedule,
-  ScheduleOverview,
-  ScheduleState,
-} from '@litebus/operations'
+import type { TimerCriteria, PendingTimer, ScheduleState } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
 import {
@@ -46,7 +39,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
   const isWhole = key === undefined || (await read(operations.timers({ key, limit: 1 }))).items.length > 0
   const [schedules, timers] = await read(
     Promise.all([
-      readSchedules(visit),
+      operations.scheduleStates(requestedPage(visit, cursor)),
       operations.timers({
         ...requestedPage(visit),
         ...definedOptions<TimerCriteria>({
@@ -68,12 +61,11 @@ export async function schedulesPage(visit: Visit): Promise<View> {
         'Schedules',
         table(schedules.items, 'No schedules.', {
           Name: ({ name, expression }) => [name, detail(tag('code', expression))],
-          State: ({ state, isRequested }) =>
-            state && [
-              badge(states[state].tone, states[state].label),
-              detail(states[state].text),
-              isRequested === true && detail('An extra run is requested.'),
-            ],
+          State: ({ state, isRequested }) => [
+            badge(states[state].tone, states[state].label),
+            detail(states[state].text),
+            isRequested && detail('An extra run is requested.'),
+          ],
           Next: ({ nextAt, state }) =>
             state !== 'retired' && [relativeTime(nextAt, visit), detail(formatTime(nextAt))],
           'Last tick': ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
@@ -111,10 +103,6 @@ export async function schedulesPage(visit: Visit): Promise<View> {
       ),
     ],
   }
-}
-
-async function readSchedules(visit: Visit): Promise<Page<Schedule & Partial<ScheduleOverview>>> {
-  return visit.operations.scheduleStates(requestedPage(visit, cursor))
 }
 
 export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEmpty: string): Content {

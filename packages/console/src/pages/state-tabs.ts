@@ -1,11 +1,12 @@
 /* The tabs of the message list. Their counts come with a request of their own, so that the list does not wait for them. */
 import type { BoundedCount, MessageSelection } from '@litebus/operations'
-import { readSelection, selectionBy, selectionUrl, unfinished, type Filters } from '../actions/selection.ts'
+import { readSelection, selectionBy, selectionUrl, unfinished, isOfUnfinished } from '../actions/selection.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
 import { slot, slotSource } from '../ui/slots.ts'
 import type { Slots, Visit } from '../visit.ts'
+import { choiceButton } from '../ui/components.ts'
 
 interface Tab {
   readonly label: string
@@ -15,20 +16,6 @@ interface Tab {
 
 /** No further count starts after this time. */
 const budgetMs = 10_000
-
-/** Whether a selection has nothing that names a state. */
-export function isOfUnfinished({
-  state,
-  ids,
-  why,
-  activity,
-  outcome,
-  cause,
-  handledFrom,
-  handledBefore,
-}: Filters): boolean {
-  return (state ?? ids ?? why ?? activity ?? outcome ?? cause ?? handledFrom ?? handledBefore) === undefined
-}
 
 function tabsOf(selection: MessageSelection): Tab[] {
   const stateless = { state: undefined, outcome: undefined, why: undefined, activity: undefined }
@@ -74,12 +61,7 @@ export function stateTabs(page: string, selection: MessageSelection, listed: Bou
   return tag(
     'div.tabs',
     tabsOf(selection).map(({ label, isCurrent, selection: own }) =>
-      element(
-        'a.button',
-        { href: selectionUrl(page, own), 'aria-current': isCurrent ? 'true' : undefined },
-        label,
-        slot('span.count', `count ${label}`),
-      ),
+      choiceButton(selectionUrl(page, own), isCurrent, label, slot('span.count', `count ${label}`)),
     ),
     slotSource(selectionUrl(page, selection, known).replace(/^\?page=\w+&/u, '?'), 'counts'),
   )

@@ -9,23 +9,11 @@ import {
 } from '@litebus/operations'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { HttpError, messageOf } from '../http/errors.ts'
-import {
-  actionForm,
-  actionLink,
-  card,
-  detail,
-  facts,
-  link,
-  notice,
-  stat,
-  table,
-  urlOf,
-} from '../ui/components.ts'
+import { actionForm, actionLink, card, detail, facts, notice, stat, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { failureText, searchLink } from '../ui/messages.ts'
-import { selectionSummary } from '../ui/plan.ts'
+import { selectionRow } from '../ui/plan.ts'
 import { consoleWords } from '../ui/words.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
 import { problemsOf, type StartedRedrive } from './runs.ts'
@@ -216,11 +204,7 @@ function approvalCard(
   return card(
     'Approval',
     facts({
-      Selection: selectionSummary(
-        selectionFacts(selection),
-        selection.ids,
-        link(selectionUrl('messages', selection), 'Show the selection'),
-      ),
+      Selection: selectionRow(selection),
       'Ordering key': searchLink(selection.orderingKey),
       'Approved by': actor,
       Reason: reason,

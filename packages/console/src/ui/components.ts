@@ -26,6 +26,11 @@ export function button(href: string, label: string, isDestructive = false): Cont
   return element(isDestructive ? 'a.button.danger' : 'a.button', { href }, label)
 }
 
+/** A button among alternatives. It is highlighted if it is the chosen one. */
+export function choiceButton(href: string, isChosen: boolean, ...label: Content[]): Content {
+  return element('a.button', { href, 'aria-current': isChosen ? 'true' : undefined }, label)
+}
+
 /** A row of buttons, links or badges; undefined if there are none. */
 export function buttons(...content: Content[]): Content {
   return content.some(Boolean) ? tag('div.buttons', content) : undefined
@@ -49,12 +54,9 @@ export function choices<Value extends string | number>(
   labelOf: (value: Value) => string = String,
 ): Content {
   return values.map((value) =>
-    element(
-      'a.button',
-      {
-        href: currentUrl(visit, { [name]: String(value), after: undefined }),
-        'aria-current': value === chosen ? 'true' : undefined,
-      },
+    choiceButton(
+      currentUrl(visit, { [name]: String(value), after: undefined }),
+      value === chosen,
       labelOf(value),
     ),
   )
@@ -198,6 +200,26 @@ export function actionForm(
     fields,
     element('div.notice.bad', { role: 'alert' }),
     tag(isDestructive ? 'button.primary.danger' : 'button.primary', label),
+  )
+}
+
+/** The fields with which a form keeps the parameters of its page, except some. Each form gets its service by itself. */
+export function keptParameters(query: URLSearchParams, except: readonly string[] = []): Content {
+  return [...query]
+    .filter(([name]) => name !== 'service' && !except.includes(name))
+    .map(([name, value]) => element('input', { type: 'hidden', name, value }))
+}
+
+export function payloadField(rows: number, hint: string, value?: string): Content {
+  return tag(
+    'label',
+    'Payload',
+    element(
+      'textarea',
+      { name: 'body', rows, required: true, spellcheck: 'false', autocomplete: 'off' },
+      value,
+    ),
+    detail(hint),
   )
 }
 

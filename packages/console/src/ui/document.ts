@@ -2,7 +2,7 @@ import { renderToString } from 'preact-render-to-string'
 import { maySend } from '../actions/send.ts'
 import { messageOf, statusOf } from '../http/errors.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
-import { detail, notice, unavailable, urlOf } from './components.ts'
+import { detail, notice, unavailable, urlOf, choiceButton } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTimeOfDay } from './format.ts'
 import { serviceScope } from './service-scope.ts'
@@ -112,13 +112,15 @@ function header(view: View, frame: Frame): Content {
 }
 
 function serviceLinks({ services, name, section }: Frame): Content {
-  const to = (href: string, label: Content, isCurrent: boolean): Content =>
-    element('a.button', { href, 'aria-current': isCurrent ? 'true' : undefined }, label)
   return tag(
     'div.buttons',
-    to(urlOf('services'), 'All services', section === 'services'),
+    choiceButton(urlOf('services'), section === 'services', 'All services'),
     services.map((one) =>
-      to(urlOf('overview', { service: one.name }), one.name, one.name === name && section !== 'services'),
+      choiceButton(
+        urlOf('overview', { service: one.name }),
+        one.name === name && section !== 'services',
+        one.name,
+      ),
     ),
   )
 }

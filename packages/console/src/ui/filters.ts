@@ -1,8 +1,8 @@
 import type { Why, Page } from '@litebus/operations'
 import { entriesOf, messageOutcomes, textFields, timeFields, waitReasons } from '@litebus/operations/internal'
-import { readSelection, type Filters } from '../actions/selection.ts'
+import { readSelection, type Filters, isOfUnfinished } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
-import { currentUrl, notice } from './components.ts'
+import { currentUrl, notice, keptParameters } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTime } from './format.ts'
 import { outcomeLabel, stateLabel, stateNames } from './messages.ts'
@@ -74,15 +74,12 @@ export function filterBar(
   const { query } = visit
   const [first, ...others] = fields
   const folded = search === undefined ? others : fields
-  const replaced = new Set([...fields, ...Object.values(aliases), 'service', ...ofResult])
   const optionsOf = (name: Field): Choices | undefined => options[name] ?? choices[name]
   return element(
     'form.filter-bar',
     // After Back, a browser would restore filters that this page does not have.
     { role: 'search', autocomplete: 'off' },
-    [...query].map(
-      ([name, value]) => !replaced.has(name) && element('input', { type: 'hidden', name, value }),
-    ),
+    keptParameters(query, [...fields, ...Object.values(aliases), ...ofResult]),
     search ??
       element('input', {
         type: 'search',
@@ -157,13 +154,10 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 
 /** The fields of a selection by their labels, except its ids. */
 export function selectionFacts(selection: Filters): Record<string, string | undefined> {
-  const { axis, ids, state, tenant, why, handledFrom, handledBefore, payload, activity, outcome, cause } =
-    selection
-  const impliesState =
-    (ids ?? why ?? activity ?? outcome ?? cause ?? handledFrom ?? handledBefore) !== undefined
+  const { axis, state, tenant, why, payload, activity, outcome } = selection
   return {
     [labels.axis]: axis,
-    [labels.state]: state === undefined && impliesState ? undefined : stateLabel(state),
+    [labels.state]: state !== undefined || isOfUnfinished(selection) ? stateLabel(state) : undefined,
     [labels.outcome]: outcome && outcomeLabel(outcome),
     ...Object.fromEntries(
       entriesOf(textFields).map(([name, { label }]) => [label, selection[name] || undefined]),

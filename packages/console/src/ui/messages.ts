@@ -1,6 +1,11 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import type { MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
-import { stateNames as wordsOfStates, unfinishedStates, whyOf } from '@litebus/operations/internal'
+import {
+  stateNames as wordsOfStates,
+  unfinishedStates,
+  whyOf,
+  isRetryingStep,
+} from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
 import { badge, detail, link, notice, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
@@ -50,11 +55,6 @@ export function reasonText(reason: WaitReason | undefined): Content {
     ),
     remedy && tag('small.bad', remedy),
   ]
-}
-
-/** Whether it is a workflow whose step waits for its next attempt. Its state is then `awaiting`. */
-function isRetryingStep({ state, step }: MessageSummary): boolean {
-  return state === 'awaiting' && step?.activity === 'retry'
 }
 
 /** A worker leases several messages at once, so only the reason tells whether one has started. */

@@ -2,10 +2,22 @@
 import { describeNote, type Choice, type ChoiceName, type Note } from '@litebus/operations'
 import { partsOfNote } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
-import { buttons, card, choices, urlOf, link, button, currentUrl, notice } from './components.ts'
+import {
+  buttons,
+  card,
+  choices,
+  urlOf,
+  link,
+  button,
+  currentUrl,
+  notice,
+  keptParameters,
+} from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { counted } from './format.ts'
 import { consoleWords, controls } from './words.ts'
+import { selectionFacts } from './filters.ts'
+import { selectionUrl, type Filters } from '../actions/selection.ts'
 
 /** The rows of a plan by their subjects; undefined ones are left out. */
 export type PlanRows = Readonly<Record<string, Content>>
@@ -105,13 +117,16 @@ export function onOrOff(visit: Visit, name: string, off: string, on: string): Co
 export function parameterForm({ query }: Visit, name: string, label: string, type = 'text'): Content {
   return tag(
     'form.search',
-    [...query].map(
-      ([key, value]) =>
-        key !== 'service' && key !== name && element('input', { type: 'hidden', name: key, value }),
-    ),
+    keptParameters(query, [name]),
     element('input', { type, name, value: query.get(name) ?? '', 'aria-label': label }),
     tag('button', 'Apply'),
   )
+}
+
+/** The row of a plan for its selection, with a link to the list of those messages. */
+export function selectionRow(selection: Filters): Content {
+  const list = link(selectionUrl('messages', selection), 'Show the selection')
+  return selectionSummary(selectionFacts(selection), selection.ids, list)
 }
 
 /** The ids and filters of a selection, for one row of a plan. */
