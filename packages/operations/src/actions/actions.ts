@@ -54,14 +54,7 @@ export function createActions(context: Context): Actions {
 
 async function preview(context: Context, action: Action): Promise<ActionPlan> {
   const [actionId, countedAt] = [uuidV7(), await nowOf(context)]
-  const terms = {
-    actionId,
-    storedBy: countedAt,
-    states: undefined,
-    left: Infinity,
-    isBegun: false,
-    isPreview: true,
-  }
+  const terms = { actionId, storedBy: countedAt, states: undefined, left: Infinity, isPreview: true }
   const { effects, omitted, notes, refusal, states, details } = await draftOf(context, action, terms)
   const count = selectedIn(effects)
   return {
@@ -87,7 +80,7 @@ async function act(context: Context, action: Action, given: ActionApproval): Pro
   // A finished action may no longer have a plan, as when it has deleted its timer.
   if (earlier !== undefined && left <= 0) return resultOf(earlier)
   const storedBy = bounds.storedBy === undefined ? await nowOf(context) : new Date(bounds.storedBy)
-  const terms = { actionId, storedBy, states, left, isBegun: earlier !== undefined, isPreview: false }
+  const terms = { actionId, storedBy, states, left, isPreview: false }
   const draft = await draftOf(context, action, terms)
   if (draft.refusal !== undefined) throw new RefusedActionError(draft.refusal, context.words)
   // Without a limit, an action could follow a flood of new messages for ever.
@@ -97,6 +90,7 @@ async function act(context: Context, action: Action, given: ActionApproval): Pro
     approval: { actor, reason, actionId },
     limit,
     signal,
+    readDone: async () => new Set(earlier === undefined ? [] : await context.work.changedBy(actionId)),
     report(progress) {
       onProgress?.(progress)
     },

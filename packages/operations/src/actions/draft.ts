@@ -10,8 +10,6 @@ export interface Terms {
   readonly states: readonly MessageState[] | undefined
   /** The most selected messages that are still to be changed. */
   readonly left: number
-  /** Whether an earlier call has begun the action. */
-  readonly isBegun: boolean
   readonly isPreview: boolean
 }
 
@@ -21,6 +19,8 @@ interface Run {
   /** The most selected messages that all calls with its id change together. */
   readonly limit: number
   readonly signal: AbortSignal | undefined
+  /** Reads the ids of the messages that earlier calls with its id have changed. */
+  readonly readDone: () => Promise<ReadonlySet<string>>
   /** To be called after each batch. */
   readonly report: (progress: ActionProgress) => void
 }

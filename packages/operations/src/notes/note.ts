@@ -42,6 +42,11 @@ export function noteOnCount(code: NoteCode, count: number, values?: Note['values
   return count > 0 ? [{ ...note(code, values), count }] : []
 }
 
+/** One note for each code, with the number of its occurrences. */
+export function noteOnCodes(codes: readonly NoteCode[], values?: Note['values']): Note[] {
+  return tally(codes).flatMap(({ name, count }) => noteOnCount(name as NoteCode, count, values))
+}
+
 /** A note that names messages, unless there are none. */
 export function noteOnIds(code: NoteCode, ids: readonly string[], values?: Note['values']): Note[] {
   return noteOnCount(code, ids.length, values).map((one) => ({ ...one, sampleIds: ids.slice(0, maxListed) }))

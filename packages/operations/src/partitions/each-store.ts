@@ -9,6 +9,14 @@ export async function inEachStore<T>(
   return (await context.partitioned?.each.read(read)) ?? [await read(onlyStoreOf(context))]
 }
 
+/** Like `inEachStore`, but rejects unless all partitions answer. */
+export async function inAllStores<T>(
+  context: Context,
+  ask: (store: StoreContext) => Promise<T>,
+): Promise<T[]> {
+  return (await context.partitioned?.each.all(ask)) ?? [await ask(onlyStoreOf(context))]
+}
+
 /** The context of a storage without partitions, which `readOptions` has found complete. */
 export function onlyStoreOf(context: Context): StoreContext {
   if (context.partitioned === undefined) return context as StoreContext

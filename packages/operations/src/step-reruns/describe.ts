@@ -1,6 +1,6 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '@litebus/processing/internal'
-import { note, noteOn, noteOnCount, noteOnIds, noteOnSteps, tally, type Note } from '../notes/note.ts'
+import { note, noteOn, noteOnIds, noteOnSteps, tally, type Note, noteOnCodes } from '../notes/note.ts'
 import {
   noteOnRepeatedWrites,
   warnOfRenewedFailures,
@@ -103,12 +103,7 @@ export function summarize(
       ),
     ],
     omitted: [
-      ...[
-        ...Map.groupBy(
-          plans.flatMap((plan) => plan.omitted),
-          (code) => code,
-        ),
-      ].flatMap(([code, { length }]) => noteOnCount(code, length)),
+      ...noteOnCodes(plans.flatMap((plan) => plan.omitted)),
       ...(['repeated', 'partlyRenewed'] as const).flatMap((code) =>
         noteOnIds(
           code,

@@ -4,7 +4,7 @@ import { liteBusNamespace, uuidV5, isEncrypted, cancelledByOperator } from '@lit
 import { isUnfinished, readJobs } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import { checkPayload } from '../correction.ts'
-import { note, noteOn, noteOnCount, noteOnSteps, type Note } from '../notes/note.ts'
+import { note, noteOn, noteOnCount, noteOnSteps, type Note, noteOnCodes } from '../notes/note.ts'
 import type { Context, StoreContext } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import { noteOnUnselected, select } from '../selection/select-messages.ts'
@@ -106,9 +106,9 @@ export async function draftSignal(
         targets.map(({ job }) => job.jobId),
       ),
     },
-    async perform({ approval, signal, report }) {
+    async perform({ approval, signal, report, readDone }) {
       // A workflow may wait for the same signal again by now.
-      const done = new Set(terms.isBegun ? await context.work.changedBy(terms.actionId) : [])
+      const done = await readDone()
       let [count, full] = [0, 0]
       for (const target of targets.filter(({ job }) => !done.has(job.jobId))) {
         if (count >= terms.left) break
@@ -173,16 +173,10 @@ async function selectedTargets(
     return { ...selected, results }
   })
   const results = found.flatMap((one) => one.results)
-  const omissions = Map.groupBy(
-    results.filter((one) => typeof one === 'string'),
-    (code) => code,
-  )
+  const omissions = results.filter((one) => typeof one === 'string')
   return {
     targets: results.filter((one) => typeof one === 'object'),
-    omitted: [
-      ...[...omissions].flatMap(([code, { length }]) => noteOnCount(code, length, { signal })),
-      ...noteOnUnselected(found),
-    ],
+    omitted: [...noteOnCodes(omissions, { signal }), ...noteOnUnselected(found)],
   }
 }
 
