@@ -2,11 +2,12 @@
 import { defineWorkflow, type WorkflowContext } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, postpone, StoreUnavailableError } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
-import type { Environment, Instance } from '../application.ts'
+import type { Environment, Host } from '../environment.ts'
 import type { TripAction } from '../history.ts'
 import type { Journal } from '../journal.ts'
 import type { Release } from '../releases.ts'
 import { bookings, fareLimit, legs, napMs } from './journal.ts'
+import { hotelGroup, surveyHandlerOf } from './surveys.ts'
 
 export const tripGroup = 'trips'
 const trip = defineJob<{ label: string; failures: number; isAbroad: boolean }>({ name: 'trip', version: 1 })
@@ -24,7 +25,9 @@ const failuresOf = { smooth: 0, bumpy: 1, stranded: 2, abroad: 0 }
 
 /** Partitions have no rate limits. */
 export function tripGroupsOf({ trips }: Release, { world }: Environment) {
-  return trips && !world.isPartitioned ? { fares: { rateLimit: fareLimit, stepsOnly: true } } : {}
+  return trips && !world.isPartitioned
+    ? { fares: { rateLimit: fareLimit, stepsOnly: true }, hotels: hotelGroup }
+    : {}
 }
 
 export function tripHandlersOf(release: Release, environment: Environment) {
@@ -65,7 +68,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
           for (const value of [step, 'end']) reportOutput(value)
           return step
         },
-        isLimited ? { rateLimitOf: 'fares' } : {},
+        isLimited ? { limitsOf: 'fares' } : {},
       )
     if (name === 'legs') {
       const ends = await context.runAll(
@@ -92,6 +95,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
     }).catch(() => visas.push({ label, attempt: 0, end: 'caught' }))
   const common = { group: tripGroup, transactional: true }
   return [
+    ...(isLimited ? [surveyHandlerOf(service, tripGroup, environment)] : []),
     defineWorkflow({
       contract: trip,
       group: tripGroup,
@@ -129,7 +133,7 @@ export function tripHandlersOf(release: Release, environment: Environment) {
 }
 
 /** Assembles the output of a trip as a page would, and records it if the trip succeeds. */
-async function watchTrip({ bus }: Instance, id: string, label: string, journal: Journal): Promise<void> {
+async function watchTrip({ bus }: Host, id: string, label: string, journal: Journal): Promise<void> {
   const steps = new Map<string, unknown[]>()
   for await (const event of bus.jobOf(trip, id).watch()) {
     if (event.type === 'reset') steps.delete(event.step)
@@ -140,9 +144,9 @@ async function watchTrip({ bus }: Instance, id: string, label: string, journal: 
 }
 
 /** Reads the output of each finished trip, after all work has ended. */
-export async function readFinalOutput(instances: readonly Instance[], journal: Journal): Promise<void> {
+export async function readFinalOutput(instances: readonly Host[], journal: Journal): Promise<void> {
   for (const { id, label, service } of journal.trips.sent) {
-    const instance = instances.find(({ release }) => release.service === service) as Instance
+    const instance = instances.find(({ release }) => release.service === service) as Host
     if ((await instance.bus.jobOf(trip, id).status()).state === 'succeeded')
       await watchTrip(instance, id, label, journal)
   }
@@ -150,7 +154,7 @@ export async function readFinalOutput(instances: readonly Instance[], journal: J
 
 /** Sends and watches a trip, or cancels the last one. */
 export async function useTrip(
-  instance: Instance,
+  instance: Host,
   action: TripAction,
   label: string,
   journal: Journal,

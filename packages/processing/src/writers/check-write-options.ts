@@ -21,6 +21,7 @@ import {
   checkHeaderBounds,
   isReservedHeader,
   isValidDate,
+  type WiredWriteOptions,
 } from '@litebus/core/internal'
 
 /** The names of a set of options; the compiler checks that none is missing. */
@@ -36,7 +37,7 @@ const itemMembers: Readonly<Record<string, true>> = {
 export const batchNames: Names<BatchOptions<unknown>> = { transaction: true }
 
 /** Options of one item of a batch write. */
-export const itemOptionNames: Names<WriteOptions> = {
+export const itemOptionNames: Names<WiredWriteOptions> = {
   messageId: true,
   idempotency: true,
   visibility: true,
@@ -50,6 +51,7 @@ export const itemOptionNames: Names<WriteOptions> = {
   tenantId: true,
   orderingKey: true,
   priority: true,
+  limitKey: true,
   topic: true,
   correlationId: true,
   causationId: true,
@@ -68,6 +70,7 @@ const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
   'tenantId',
   'orderingKey',
   'priority',
+  'limitKey',
   'correlationId',
   'causationId',
   'trace',
@@ -147,6 +150,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
   const faults = [
     textFault('tenantId', options.tenantId),
     textFault('orderingKey', options.orderingKey),
+    textFault('limitKey', options.limitKey),
     textFault('topic', options.topic),
     textFault('correlationId', options.correlationId),
     textFault('causationId', options.causationId),

@@ -9,6 +9,7 @@
  * repair pass deletes counters that have no lease and have been full for a minute.
  */
 import type { LeaseBatch } from '@litebus/core/adapter'
+import { limitKeyOf } from '@litebus/core/internal'
 import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 
 /** A tenant in the rotation, with what the last lease call that visited it has found. */
@@ -128,9 +129,10 @@ export class TenantRotation {
     { header, envelopes }: DecodedLease,
     nowMs: number,
     ahead: readonly TenantRotation[] = [],
+    longestRestMs: number = Infinity,
   ): Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'> {
     const visits = new Map(header.visits?.map((visit) => [visit[0], visit]))
-    const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
+    const served = new Set(envelopes.map(({ message }) => limitKeyOf(message)))
     for (const turn of turns) {
       const { tenant } = turn
       // Leaves the tenant unchanged if a concurrent call has updated it, because that call may know of rows
@@ -145,7 +147,7 @@ export class TenantRotation {
       // locked or are suspects. The tenant is recorded as `busy` instead of `ready`, so that it does not cause
       // another poll at once, which could not lease those rows either.
       const isStuck = visit?.[2] === 'ready' && !header.more
-      const tokenAtMs = waitMs === null ? undefined : nowMs + waitMs
+      const tokenAtMs = waitMs === null ? undefined : nowMs + Math.min(waitMs, longestRestMs)
       this.#turns.set(tenant, { tenant, start: start ?? 0, state: isStuck ? 'busy' : state, tokenAtMs })
     }
     this.#isSearching = envelopes.length === 0

@@ -1,7 +1,7 @@
 import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { Visibility } from '../messages/new-message.ts'
-import type { CancelOutcome } from '../../ports/timer-store.ts'
-import type { TransactionalWriteOptions, WriteOptions } from '../../ports/writers.ts'
+import type { CancelOutcome } from '../../ports/features/timer-store.ts'
+import type { TransactionalWriteOptions, WriteOptions } from '../../ports/queue/writers.ts'
 
 /** Options of {@link Timers.cancel}. */
 export interface CancelOptions<TTransaction> extends Pick<
@@ -28,7 +28,10 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
      * @defaultValue false
      */
     readonly unique?: boolean
-  } & Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'trace' | 'headers'>
+  } & Pick<
+    WriteOptions,
+    'orderingKey' | 'priority' | 'limitKey' | 'correlationId' | 'causationId' | 'trace' | 'headers'
+  >
 
 /** Confirms that a timer is stored. */
 export interface TimerReceipt {

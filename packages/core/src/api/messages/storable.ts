@@ -6,6 +6,8 @@ import type { NewMessage, StoredMessage } from './new-message.ts'
 export const storeLimits: {
   /** Characters of a tenant id. */
   readonly tenantLength: number
+  /** Characters of a `limitKey`. */
+  readonly limitKeyLength: number
   /** Characters of a contract name. */
   readonly contractNameLength: number
   /** Characters of an idempotency key or an ordering key. */
@@ -16,6 +18,7 @@ export const storeLimits: {
   readonly delayMs: number
 } = Object.freeze({
   tenantLength: 128,
+  limitKeyLength: 256,
   contractNameLength: 256,
   keyLength: 512,
   bodyBytes: 256 * 1024 * 1024,
@@ -60,7 +63,22 @@ function faultOf(message: NewMessage): string | undefined {
     textFault('tenantId', message.tenantId, { min: 0, max: storeLimits.tenantLength }) ??
     textFault('orderingKey', message.orderingKey, { min: 1, max: storeLimits.keyLength }) ??
     textFault('idempotency.key', message.idempotency?.key, { min: 1, max: storeLimits.keyLength }) ??
+    limitKeyFault(message) ??
     visibilityFault(message)
+  )
+}
+
+/** MySQL keeps both in one column. */
+const tenantAndKeyBytes = 511
+
+function limitKeyFault({ limitKey, tenantId = '' }: NewMessage): string | undefined {
+  if (limitKey === undefined) return undefined
+  const bytes = Buffer.byteLength(tenantId + limitKey)
+  return (
+    textFault('limitKey', limitKey, { min: 1, max: storeLimits.limitKeyLength }) ??
+    (bytes > tenantAndKeyBytes
+      ? `expected limitKey and tenantId of at most ${String(tenantAndKeyBytes)} bytes together, found ${String(bytes)}`
+      : undefined)
   )
 }
 
