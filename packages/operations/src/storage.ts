@@ -11,6 +11,7 @@ import type {
   LimitReader,
   SagaStore,
   StepStore,
+  StreamNotes,
   WorkStore,
 } from '@litebus/core/adapter'
 import type { StorePlaceOptions } from '@litebus/redrive'
@@ -29,13 +30,15 @@ export interface OperationsStorage {
   /** The outbox. */
   readonly outbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'explainError'>
   /** Its queries. */
-  readonly operations: Omit<OperationsStore, 'reruns' | 'families' | 'work'> & {
-    readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses'>
+  readonly operations: Omit<OperationsStore, 'reruns' | 'families' | 'work' | 'oldestPayloadAgeMs'> & {
+    readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses' | 'record'>
   }
   /** Its pauses and limits. */
-  readonly control: Omit<ControlLog, 'pausedContracts' | 'desiredLimits'>
+  readonly control: Pick<ControlLog, 'record' | 'pauses' | 'history' | 'limits'>
   /** The contracts that each handler group gets. */
-  readonly subscriptions: SubscriptionStore
+  readonly subscriptions: Pick<SubscriptionStore, 'list'> & {
+    readonly streams: Pick<StreamNotes, 'list' | 'set'>
+  }
   /** Its schedules. */
   readonly timers: Pick<TimerStore, 'state'>
   /** The redrive audit. @defaultValue an audit in memory */
@@ -54,6 +57,8 @@ export interface SingleStorage extends OperationsStorage {
   readonly operations: OperationsStore
   /** Its pauses and limits. */
   readonly control: ControlLog
+  /** The contracts that each handler group gets. */
+  readonly subscriptions: SubscriptionStore
 }
 
 /** Options of `combinePartitions`. */

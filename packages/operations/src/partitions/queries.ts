@@ -6,7 +6,7 @@ import { added, labelled, later, mergeBy } from './merge.ts'
 /** The queries of partitions as one. */
 export function combineQueries(
   stores: FanOut<OperationsStore>,
-): Omit<OperationsStore, 'work' | 'replays' | 'reruns' | 'families'> {
+): Omit<OperationsStore, 'work' | 'replays' | 'reruns' | 'families' | 'oldestPayloadAgeMs'> {
   return {
     async awaitStandby() {
       await stores.read(async (store) => store.awaitStandby?.())
@@ -45,8 +45,6 @@ export function combineQueries(
         cohorts: [...a.cohorts, ...b.cohorts],
       }))
     },
-    oldestPayloadAgeMs: async (axis) =>
-      Math.max(...(await stores.read((store) => store.oldestPayloadAgeMs(axis)))),
     instances: async () =>
       mergeBy(await stores.read((store) => store.instances()), ({ id }) => id, addReports),
     timers: (key, range, withVersions) =>

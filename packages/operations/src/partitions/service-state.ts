@@ -8,10 +8,6 @@ import type { OperationsStorage } from '../storage.ts'
 export function combineControl(logs: FanOut<ControlLog>, home: string): OperationsStorage['control'] {
   const limits = logs.to((log) => log.limits)
   return {
-    desiredState: async (processor) =>
-      (await logs.read((log) => log.desiredState(processor))).find((state) => state !== 'running') ??
-      'running',
-    setDesiredState: (...given) => logs.within(undefined).broadcast((log) => log.setDesiredState(...given)),
     record: (change) => logs.within(undefined).broadcast((log) => log.record(change)),
     pauses: async () => mergeBy(await logs.read((log) => log.pauses()), ({ group }) => group),
     history: (range) => listAt(home, logs, (log) => log.history(range)),
@@ -37,26 +33,11 @@ export async function listAt<TPort, T>(
 }
 
 /** The subscriptions of all partitions, and the latest note of each fact. */
-export function combineSubscriptions(stores: FanOut<SubscriptionStore>): SubscriptionStore {
+export function combineSubscriptions(stores: FanOut<SubscriptionStore>): OperationsStorage['subscriptions'] {
   const notes: FanOut<StreamNotes> = stores.to(({ streams }) => streams)
   return {
     list: async () =>
       mergeBy(await stores.read((store) => store.list()), ({ contract, group }) => [contract, group]),
-    async read() {
-      const snapshots = await stores.read((store) => store.read())
-      return {
-        subscriptions: mergeBy(
-          snapshots.map(({ subscriptions }) => subscriptions),
-          ({ contract, group }) => [contract, group],
-        ),
-        lineages: mergeBy(
-          snapshots.map(({ lineages = [] }) => lineages),
-          ({ contract, group }) => [contract, group],
-        ),
-      }
-    },
-    add: (rows) => stores.within(undefined).broadcast((store) => store.add(rows)),
-    remove: (rows) => stores.within(undefined).broadcast((store) => store.remove(rows)),
     streams: {
       list: async () =>
         mergeBy(
@@ -65,7 +46,6 @@ export function combineSubscriptions(stores: FanOut<SubscriptionStore>): Subscri
           (a, b) => (a.ageMs <= b.ageMs ? a : b),
         ),
       set: (note) => notes.within(undefined).broadcast((store) => store.set(note)),
-      add: (note) => notes.within(undefined).broadcast((store) => store.add(note)),
     },
   }
 }

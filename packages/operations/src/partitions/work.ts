@@ -127,7 +127,6 @@ export function combineWork(
     changedBy: async (actionId) => (await stores.all((store) => store.changedBy(actionId))).flat(),
     originalBody: async (axis, id) =>
       (await stores.read((store) => store.originalBody(axis, id))).find(Boolean),
-    record: async (axis) => (await stores.all((store) => store.record(axis))).includes(true),
     history: async (axis, window) =>
       mergeBy(
         await stores.read((store) => store.history(axis, window)),

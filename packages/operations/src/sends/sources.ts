@@ -42,7 +42,7 @@ export async function readSources(
   context: Context,
   { bus, contracts }: Pick<Context, 'bus' | 'contracts'>,
 ): Promise<Source[]> {
-  const { subscriptions: store } = context.storage
+  const { subscriptions: store } = onlyStoreOf(context).storage
   const instances = await context.store.instances()
   const recorded = await store.read()
   const service = { instances, recorded }
