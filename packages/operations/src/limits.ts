@@ -80,6 +80,14 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
         throw new InvalidOperationError(
           'expected a single store for globalConcurrency and rateLimit, found partitions, each of which would apply the whole limit: set concurrency instead',
         )
+      const instances = await context.store.instances()
+      const hasOnlySteps =
+        instances.some(({ stepGroups }) => stepGroups?.includes(request.group)) &&
+        !instances.some(({ groups }) => groups?.includes(request.group))
+      if (typeof patch.concurrency === 'number' && hasOnlySteps)
+        throw new InvalidOperationError(
+          `The group ${request.group} has only steps, which run in the slots of their workflows: set concurrency for the group of the workflow, or set globalConcurrency`,
+        )
       await record(request, patch)
     },
     resetLimits: async (request) =>

@@ -83,7 +83,7 @@ export interface DeadLetterFilter {
   readonly orderingKeys?: readonly string[]
   /** Messages by their sender's id, in all handler groups. */
   readonly sourceIds?: readonly string[]
-  /** Texts of which the error, or its normalized form, contains at least one. */
+  /** The failure has one of these as its code, or its error or the normalized form of that contains one. */
   readonly errors?: readonly string[]
   /** Inclusive offset ranges of a log. Dead letters in queues and stores never match. */
   readonly offsets?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]

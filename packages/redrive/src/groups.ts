@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { ErrorCount } from '@litebus/core/adapter'
-import { countErrors, defaultGroup, errorContains } from '@litebus/core/internal'
+import { countErrors, defaultGroup, failureMatches } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 
 /** Dead letters with one cause. */
@@ -98,14 +98,21 @@ export function errorsOf(counted: readonly ErrorCount[]): Pick<DeadLetterGroup, 
 }
 
 function matchesDetails(
-  { handlerGroup = defaultGroup, orderingKey, messageId, sourceId = messageId, errorText = '' }: DeadLetter,
+  {
+    handlerGroup = defaultGroup,
+    orderingKey,
+    messageId,
+    sourceId = messageId,
+    errorText,
+    failure,
+  }: DeadLetter,
   { handlerGroups, orderingKeys, sourceIds, errors }: DeadLetterFilter,
 ): boolean {
   return (
     (handlerGroups?.includes(handlerGroup) ?? true) &&
     (orderingKeys?.some((key) => key === orderingKey) ?? true) &&
     (sourceIds?.includes(sourceId) ?? true) &&
-    (errors?.some((part) => errorContains(errorText, part)) ?? true)
+    (errors?.some((part) => failureMatches({ code: failure.code, text: errorText }, part)) ?? true)
   )
 }
 

@@ -80,7 +80,7 @@ it('moves nothing where the disk is full, and says what to do', async () => {
     throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
   })
   await expect(tool.execute(await tool.plan(), fast)).rejects.toThrow(
-    /found ENOSPC: nothing was moved.*TMPDIR/,
+    /\(ENOSPC\), so nothing was moved.*TMPDIR/,
   )
   expect([ready('orders'), ready(source), disk.closeSync.mock.calls.length]).toEqual([0, 10, 1])
 })

@@ -1,5 +1,5 @@
 import type { DeadLetterCause } from '@litebus/core/adapter'
-import { defaultGroup, errorContains, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
+import { defaultGroup, failureMatches, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { outcomeOfRow } from './outcomes.ts'
 import { currentStepOf, isCancelledByOperator, stateOf, tenantOf, type Row } from './row.ts'
@@ -68,7 +68,7 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     (selection.outcome === undefined || outcomeOfRow(row, now) === selection.outcome) &&
     (failureCode === undefined || failure?.code === failureCode) &&
     (selection.causes?.some((cause) => keyOf(cause) === keyOf(causeOf(row))) ?? true) &&
-    (selection.errors?.some((part) => errorContains(failure?.text ?? '', part)) ?? true) &&
+    (selection.errors?.some((part) => failureMatches(failure, part)) ?? true) &&
     within(place === 'dead' ? endedAt : createdAt, selection.from, selection.before) &&
     within(place === 'done' ? endedAt : NaN, selection.handledFrom, selection.handledBefore) &&
     within(createdAt, selection.createdFrom, selection.createdBefore) &&

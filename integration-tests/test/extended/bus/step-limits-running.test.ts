@@ -174,6 +174,7 @@ describe.each(storageKinds)('the limits of steps on a running bus in %s', (kind)
     await bus.drain()
     const operations = createOperations({ storage: bus.storage })
     const change = { group: 'ai', actor: 'ann', reason: 'a new plan' }
+    await expect(operations.setLimits({ ...change, concurrency: 20 })).rejects.toThrow('has only steps')
     await operations.pause(change)
     await operations.setLimits({ ...change, rateLimit: { max: 1000, perMs: 1000 } })
     await bus.drain()

@@ -390,6 +390,18 @@ describe('the limits of steps', () => {
     expect(await bus.deadLetters()).toMatchObject([letter, letter])
   })
 
+  it('only postpone work that asks for holdKey and has no key', async () => {
+    let calls = 0
+    const handle = () => (++calls <= 3 ? postpone({ afterMs: 0, holdKey: true }) : undefined)
+    await using bus = await createTestBus({
+      logger: silentLogger,
+      worker: { maxAttempts: 2, tenantLimits: { concurrency: 1 } },
+      handlers: [defineHandler({ contract: ask, handle })],
+    })
+    await bus.deliver(ask, 1)
+    expect({ calls, deadLetters: await bus.deadLetters() }).toEqual({ calls: 4, deadLetters: [] })
+  })
+
   it.each<[NonNullable<Options['groups']>, string]>([
     [{ ai: { stepsOnly: true } }, 'or tenantLimits in the group ai'],
     [{ ai: { stepsOnly: true, rateLimit: { max: 0, perMs: 1 } } }, 'groups.ai.rateLimit.max'],

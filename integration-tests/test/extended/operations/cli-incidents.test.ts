@@ -302,17 +302,17 @@ it('finds dead letters by code, sender and pasted key, but does not widen a scri
   await bus.send(remind, '', { ...order, sourceId: 'sent-1' })
   await bus.drain()
   for (const filter of [
-    ['--error', 'NO_ADDRESS'],
     ['--message', 'sent-1'],
     ['--key', 'order-123 '],
   ]) {
-    const all = filter[0] === '--error' ? ['--all'] : []
-    expect(await cli('dead-letters', 'purge', ...filter, ...all, ...yes())).toMatchObject({
+    expect(await cli('dead-letters', 'purge', ...filter, ...yes())).toMatchObject({
       code: filter[0] === '--message' ? 3 : 0,
       err: expect.stringContaining('instead, pass --'),
     })
     expect(await json('dead-letters', 'list', ...filter)).toHaveLength(1)
   }
+  const byCode = await cli('dead-letters', 'purge', '--error', 'NO_ADDRESS', '--all', ...yes())
+  expect(byCode).toMatchObject({ code: 0, out: expect.stringContaining('1 dead letter deleted') })
   expect(await cli('status', '--service', 'a', '--service', 'billing')).toMatchObject({
     code: 2,
     err: expect.stringContaining('--service'),

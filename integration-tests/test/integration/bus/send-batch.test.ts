@@ -120,3 +120,17 @@ it.each([1, 50])('bounds the locks of a transaction that ends with batches of %i
     })
   })
 })
+
+it.each([
+  ['alike', {}],
+  ['sent one by one', { afterMs: 1 }],
+])('names the invalid entry among those that are %s', async (_, options) => {
+  await using scope = new AsyncDisposableStack()
+  const { bus, handled } = await open(scope, databaseKind)
+  const batch = entries.with(137, { message: 137, options: { ...options, messageId: 'no UUID' } } as never)
+  await expect(sendBatch(bus, job, batch)).rejects.toMatchObject({
+    index: 137,
+    message: expect.stringContaining('(entry at index 137)'),
+  })
+  expect(await handled()).toEqual({ default: [], mail: [] })
+})

@@ -42,7 +42,7 @@ test('a release runs every stage, the quick ones first', () => {
 test.each([
   ['integration-tests/test/packaging/compatibility/side-by-side.test.ts', ['area:compatibility']],
   ['integration-tests/support/packaging/size-budgets.ts', ['area:packages']],
-  ['packages/storage-postgres/test/integration/gone-owners.test.ts', ['guarantees']],
+  ['integration-tests/test/integration/end-to-end/outbox-to-inbox.test.ts', ['guarantees']],
   ['packages/transport-memory/test/conformance.test.ts', ['area:transports']],
   ['packages/core/test/encryption.test.ts', []],
 ])('%s is covered by the stages that read every file, and by %j', (file, expected) => {

@@ -8,6 +8,7 @@
 import {
   ArgumentError,
   InvalidOperationError,
+  isLiteBusError,
   type BatchEntry,
   type MessageContract,
   type SendOptions,
@@ -111,6 +112,7 @@ async function sendBehindFirst(
       writer,
       items,
       pickOptions(all, (name) => name === 'transaction'),
+      (index) => index,
     )
     joinBatch.receipts = results.map(receiptOf)
     return results[0] as Written
@@ -251,18 +253,27 @@ async function write(writer: RoundWriter, round: readonly Waiting[]): Promise<vo
     return { contract, message, options }
   })
   try {
-    const results = await writeItems(writer, items, batch)
+    const results = await writeItems(writer, items, batch, (index) => round[index]?.index ?? index)
     for (const [index, result] of results.entries()) round[index]?.resolve(result)
   } catch (error) {
     for (const { reject } of round) reject(error)
   }
 }
 
+/** If the writer refuses one item, its error has that item's `index`, which `entryOf` turns into the index of the entry. */
 async function writeItems(
   writer: RoundWriter,
-  ...[items, batch]: Parameters<RoundWriter['write']>
+  items: Parameters<RoundWriter['write']>[0],
+  batch: Parameters<RoundWriter['write']>[1],
+  entryOf: (index: number) => number,
 ): Promise<readonly Written[]> {
-  const results = await writer.write(items, batch)
+  const results = await writer.write(items, batch).catch((error: unknown) => {
+    if (isLiteBusError(error) && 'index' in error && typeof error.index === 'number') {
+      const index = entryOf(error.index)
+      Object.assign(error, { index, message: `${error.message} (entry at index ${String(index)})` })
+    }
+    throw error
+  })
   if (results.length === items.length) return results
   throw new InvalidOperationError(
     `expected ${String(items.length)} results from the store, found ${String(results.length)}`,

@@ -62,7 +62,7 @@ export async function unmatchedIdsOf(
 }
 
 /**
- * If a filter matches nothing, it is read as an operator may have meant it: an error as a code, an id
+ * If a filter matches nothing, it is read as an operator may have meant it: an id
  * as the sender's, a key without surrounding spaces. A script only gets a warning, since it may repeat a command that
  * has finished. Queues are not read an extra time.
  */
@@ -72,10 +72,10 @@ async function nearestFilter(
   terminal: Terminal,
 ): Promise<Filter> {
   const exact = filterOf(options, terminal)
-  const { errors, messageIds, orderingKeys, ...rest } = exact
+  const { messageIds, orderingKeys, ...rest } = exact
   const matches = async (filter: Filter): Promise<boolean> =>
     (await redrive.list({ ...filter, limit: 1 })).length > 0
-  const isNarrowed = (errors ?? messageIds) !== undefined || textFields.some((name) => name in exact)
+  const isNarrowed = messageIds !== undefined || textFields.some((name) => name in exact)
   if (!isNarrowed || !places.every(({ name }) => isStore(name))) return exact
   // The command itself reports a store that cannot be read.
   if (await matches(exact).catch(() => true)) return exact
@@ -88,11 +88,6 @@ async function nearestFilter(
       messageIds: copies.length === 0 ? messageIds : copies.map(({ messageId }) => messageId),
     }
   }
-  if (errors !== undefined) {
-    const causes = (await redrive.groups(near)).groups.filter(({ failure }) => errors.includes(failure.code))
-    near =
-      causes.length === 0 ? { ...near, errors } : { ...near, groups: causes.map(({ groupId }) => groupId) }
-  }
   if (!(await matches(near))) {
     await tellOtherFlags(exact, matches, terminal)
     return exact
@@ -101,8 +96,6 @@ async function nearestFilter(
   const meant = Object.entries({
     key: near.orderingKeys,
     message: near.messageIds,
-    cause: near.groups,
-    error: near.errors,
   })
     .flatMap(([flag, values = []]) => values.map((value) => `--${flag} ${quoted(value)}`))
     .join(' ')

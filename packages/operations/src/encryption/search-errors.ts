@@ -2,7 +2,7 @@ import type { DeadLetterCount, DeadLetterReader, ErrorCount, Mutable } from '@li
 import {
   defaultGroup,
   envelopePrefix,
-  errorContains,
+  failureMatches,
   isEncrypted,
   normalizeError,
 } from '@litebus/core/internal'
@@ -32,8 +32,8 @@ export function searchingDecrypted(
         failures.push(
           one.text !== undefined && isEncrypted(one.text) ? { ...one, text: await decrypt(one.text) } : one,
         )
-      const text = failures.at(-1)?.text ?? ''
-      if (errors?.some((part) => errorContains(text, part)) === false) continue
+      const last = failures.at(-1)
+      if (errors?.some((part) => failureMatches(last, part)) === false) continue
       yield { ...record, failures }
       if ((left -= 1) <= 0) return
     }

@@ -1,5 +1,5 @@
 import type { MessageOutcome, MessageState, MessageSummary, WorkFilter } from '@litebus/core/adapter'
-import { cancelledByOperator, errorContains, statesOfOutcomes } from '@litebus/core/internal'
+import { cancelledByOperator, failureMatches, statesOfOutcomes } from '@litebus/core/internal'
 import type { WaitReason } from '@litebus/processing/internal'
 
 /** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
@@ -103,7 +103,7 @@ interface FailureText {
 
 /** Whether a failure meets the criterion `error`. */
 export function hasError(error: string | undefined, failure: FailureText | undefined): boolean {
-  return error === undefined || error === failure?.code || errorContains(failure?.text ?? '', error)
+  return error === undefined || failureMatches(failure, error)
 }
 
 /** What is known about an item of any list. */

@@ -55,6 +55,7 @@ export function withKnownPlans(
       if (count > 0)
         logger.warn('the function in tenantLimits.overrides has failed, so a tenant keeps its last limits', {
           group,
+          key,
           count,
           ...errorFields(error),
         })

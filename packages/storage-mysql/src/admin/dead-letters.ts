@@ -5,7 +5,7 @@ import type {
   DeadLetterReader,
   DeadLetterSearch,
 } from '@litebus/core/adapter'
-import { countErrors, errorContains, selectionOfSearch } from '@litebus/core/internal'
+import { countErrors, failureMatches, selectionOfSearch } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { scanMessages, type SeenMessage } from './seen-messages.ts'
 
@@ -14,8 +14,8 @@ export function createDeadLetterReader(context: Context): DeadLetterReader {
     const causes = search.causes && new Set(search.causes.map(keyOf))
     for await (const page of scanMessages(context, { selection: selectionOfSearch(search) }))
       yield page.filter((seen) => {
-        const { text = '' } = seen.record.failures.at(-1) ?? {}
-        const hasError = search.errors?.some((part) => errorContains(text, part)) ?? true
+        const failure = seen.record.failures.at(-1)
+        const hasError = search.errors?.some((part) => failureMatches(failure, part)) ?? true
         return hasError && (causes?.has(keyOf(causeOf(seen))) ?? true)
       })
   }

@@ -36,7 +36,8 @@ function searchSql(axis: AxisNames, search: DeadLetterSearch): SearchSql {
   const parts = errors?.map((part) => sql.bind(part, 'text'))
   const hasError = (text: string): string =>
     parts === undefined ? 'true' : anyOf(parts.map((part) => `strpos(${text}, ${part}) > 0`))
-  return { ...sql, isCertain: hasError(lastError), hasError }
+  const hasCode = parts?.map((part) => `x.code = ${part}`) ?? []
+  return { ...sql, isCertain: anyOf([...hasCode, hasError(lastError)]), hasError }
 }
 
 /** Creates the dead-letter search of one axis. */

@@ -170,7 +170,8 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
           ]),
         ),
       ),
-    errors && `${lastError} like any (${bind(errors.map(likePattern), 'text[]')})`,
+    errors &&
+      anyOf([among('x.code', errors), `${lastError} like any (${bind(errors.map(likePattern), 'text[]')})`]),
     ...within(
       first === 'x' ? 'x.ended_at' : 'coalesce(x.ended_at, m.created_at)',
       selection.from,

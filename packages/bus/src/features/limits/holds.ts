@@ -12,7 +12,7 @@ const refusals = {
   holdGroup:
     'expected a rateLimit, globalConcurrency or tenantLimits for holdGroup, found none; give the group of the handler a limit, or name such a group in limitsOf of the step',
   holdKey:
-    'expected tenantLimits and a key for holdKey, found none; give the group tenantLimits, and the message or step a limitKey or tenantId',
+    'expected tenantLimits for holdKey, found none; add that option to the group of the handler, or name such a group in limitsOf of the step',
 }
 
 /** Creates `GroupLimits.hold`. `isLimited` says whether a group has any limit. */
@@ -23,8 +23,11 @@ export function createHold<TTransaction>(
   const throttle = createLogThrottle(options.clock)
   return async ({ group, key }, result) => {
     const kind = result.holdGroup === true ? 'holdGroup' : 'holdKey'
-    if (kind === 'holdGroup' ? !isLimited(group) : key === '' || !has(group, 'tenantLimits'))
+    if (kind === 'holdGroup' ? !isLimited(group) : !has(group, 'tenantLimits'))
       return refused(result, refusals[kind])
+    const postponed = { ...result, holdGroup: false, holdKey: false }
+    // Work without a tenant or key shares no limit of a key, so nothing else has to wait.
+    if (kind === 'holdKey' && key === '') return postponed
     const forMs = Math.min(failureOfResult(result)?.retryAfterMs ?? defaultHoldMs, longestHoldMs)
     await storage.inbox.limits
       .hold(group, kind === 'holdKey' ? key : undefined, forMs)
@@ -37,7 +40,7 @@ export function createHold<TTransaction>(
             ...errorFields(error),
           })
       })
-    return { ...result, holdGroup: false, holdKey: false }
+    return postponed
   }
 }
 

@@ -52,7 +52,7 @@ function deadLetterMsOf({ option, options: { retention } }: Scope): number | und
   const { dedupRetentionMs } = readRetention(others)
   if (Number.isSafeInteger(deadLetterMs) && deadLetterMs >= dedupRetentionMs) return deadLetterMs
   throw new OptionsError('bus', [
-    `expected ${option}.retention.deadLetterMs to be an integer of at least dedupRetentionMs (${String(dedupRetentionMs)}), found ${String(deadLetterMs)}: the id of a deleted dead letter is forgotten, so a duplicate would run. Raise it, or lower dedupRetentionMs and retentionMs`,
+    `expected ${option}.retention.deadLetterMs to be an integer of at least dedupRetentionMs and retentionMs (${String(dedupRetentionMs)}), found ${String(deadLetterMs)}: the id of a deleted dead letter is forgotten, so a duplicate would run. Raise it, or lower dedupRetentionMs and retentionMs`,
   ])
 }
 

@@ -126,6 +126,8 @@ export const deadLetterSearchCases: readonly StoreCase[] = [
         [{ errors: ['order * is'] }, second],
         [{ errors: ['order * is', 'one is'] }, first, second],
         [{ errors: ['order * late'] }],
+        [{ errors: [cause.code] }, first, second],
+        [{ errors: [cause.code.slice(1)] }],
         [{ errors: ['', '%', '_*', '\0'] }],
         [{ from: endedAt }, second],
         [{ before: endedAt }, first],

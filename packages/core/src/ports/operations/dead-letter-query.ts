@@ -29,7 +29,10 @@ export interface DeadLetterSearch {
   readonly orderingKeys?: readonly string[] | undefined
   /** Any of these causes. */
   readonly causes?: readonly DeadLetterCause[] | undefined
-  /** The last error text, or its form after `normalizeError`, contains one of these. An empty text matches nothing. */
+  /**
+   * One of these is the code of the last failure, or a part of its text or of that text after `normalizeError`. An empty text matches
+   * nothing.
+   */
   readonly errors?: readonly string[] | undefined
   /** Dead-lettered at or after this time. */
   readonly from?: Date | undefined

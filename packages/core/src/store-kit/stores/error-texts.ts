@@ -15,8 +15,13 @@ export function normalizeError(text: string): string {
 /** Stands for a hidden or encrypted error text. A word of it must not select every failure. */
 const placeholder = /^\[(?:needs the permission for payloads|encrypted with key \S+)\]$/u
 
-/** Whether an error text, or its normalized form, contains `part`. */
-export function errorContains(text: string, part: string): boolean {
+/** Whether a failure has `part` as its code, or its text or the normalized form of that contains `part`. */
+export function failureMatches(
+  failure: { readonly code: string; readonly text?: string | undefined } | undefined,
+  part: string,
+): boolean {
+  const { code, text = '' } = failure ?? {}
+  if (part === code) return true
   if (placeholder.test(text)) return part === text || part === normalizeError(text)
   // An empty text, as from an unset shell variable, must not select everything.
   return part !== '' && (text.includes(part) || normalizeError(text).includes(part))
