@@ -112,7 +112,7 @@ describe('a registered class', () => {
     const text = textOf({ price: new Amount('21') })
     const { price } = read(text) as { price: InstanceType<typeof Amount> }
     expect([String(price), Number(price), JSON.stringify(price)]).toEqual(['21', 21, '"21"'])
-    expect(() => price.double()).toThrow("call registerClass('Early', …)")
+    expect(() => price.double()).toThrow("call registerClass('Early', Early)")
     expect(textOf({ price })).toBe(text)
 
     registerClass('Early', Amount)
@@ -120,6 +120,21 @@ describe('a registered class', () => {
     expect(() => read(text.replace('21', 'secret'))).toThrow(
       /message\.price, found a value that .* Early refuses;/,
     )
+  })
+
+  it('is not constructed from an object, of which a model would build a new row', () => {
+    class Row {
+      isNew = true
+      toJSON() {
+        return { id: 1 }
+      }
+    }
+    registerClass('Row', Row as never)
+    expect(encodeValue(new Row()).losses).toEqual(['message: an instance of Row'])
+    expect(() => carry(new Row()).isNew).toThrow("registerClass('Row', Row, revive)")
+
+    registerClass('Row', Row, () => Object.assign(new Row(), { isNew: false }))
+    expect(carry(new Row()).isNew).toBe(false)
   })
 
   it('does not revive another class of its name, or a subclass', () => {

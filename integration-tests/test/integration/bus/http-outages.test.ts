@@ -244,6 +244,8 @@ it.each([
   [{ name: 'APITimeoutError' }, 'TIMEOUT'],
   [{ name: 'RuntimeOutOfMemory', code: 'REALTIME_OUTPUT' }, undefined],
   [{ code: 'SEPARATE_LIMIT' }, undefined],
+  [{ code: 'card_decline_rate_limit_exceeded', statusCode: 402 }, undefined],
+  [{ code: 'invalid_timeout', status: 400 }, undefined],
   [{ message: 'the rate limit of this plan is no timeout' }, undefined],
 ])('the name and code of an error can say outage, but not its text: %j', (fields, category) => {
   expect(classifyHttpOutage(Object.assign(new Error('failed'), fields))?.category).toBe(category)

@@ -88,7 +88,9 @@ describe.each(storageKinds)('the value of a step in %s', (kind) => {
     })
     const job = await service.start()
     await service.bus.advance(hour)
-    expect(await job.status()).toMatchObject(failed('PAYLOAD_INVALID', `call registerClass('${name}', …)`))
+    expect(await job.status()).toMatchObject(
+      failed('PAYLOAD_INVALID', `call registerClass('${name}', ${name})`),
+    )
     registerClass(name, Price)
     await service.redrive('parent')
     expect([await job.status(), effects]).toEqual([succeeded(42), ['charge']])

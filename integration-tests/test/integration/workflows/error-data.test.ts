@@ -41,7 +41,13 @@ async function run(fail: () => unknown, decide: Decide, options: Options = {}) {
 
 const failing = (fields: object) => () => Promise.reject(Object.assign(new Error('failed'), fields))
 const twice = (answer: unknown) => ({ answers: [answer, answer], letter: undefined })
-const log: Decide = (error) => [inspect(error, { depth: 20 }), JSON.stringify(error), { ...error }].length
+const log: Decide = (error) =>
+  [
+    inspect(error, { depth: 20 }),
+    JSON.stringify(error),
+    JSON.stringify(error, Object.getOwnPropertyNames(error)),
+    { ...error },
+  ].length
 const refusalOf = (member: string) => ({
   answers: [],
   letter: { code: 'PAYLOAD_INVALID', error: expect.stringContaining(`${member} of the step "charge"`) },
@@ -153,7 +159,7 @@ describe('the error of a real client', () => {
       await listening
       isDown = true
       const { stored, ...end } = await run(call, log, options)
-      expect(end).toEqual(twice(3))
+      expect(end).toEqual(twice(4))
       expect(stored).not.toContain(secret)
     })
   })
@@ -315,3 +321,11 @@ describe('a named error', () => {
   })
 })
 /* eslint-enable */
+
+it('keeps the message of a listed instance that is no error, as in a validation of Sequelize', async () => {
+  class Item {
+    message = 'email is invalid'
+  }
+  const messages: Decide = (error) => (error.errors as Item[]).map(({ message }) => message).join()
+  expect(await run(failing({ errors: [new Item()] }), messages)).toMatchObject(twice('email is invalid'))
+})
