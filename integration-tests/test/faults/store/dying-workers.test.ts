@@ -13,6 +13,8 @@ const tuning = {
   batchSize: 100,
   concurrency: 8,
   leaseMs: 600_000,
+  // The lease of a suspect lasts this long.
+  executionBudgetMs: 600_000,
   heartbeatMs: 500,
   maxAttempts: 3,
   pollMs: 100,
