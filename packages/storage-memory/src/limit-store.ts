@@ -2,7 +2,6 @@ import type { Clock } from '@litebus/core'
 import type { LimitCounter, LimitStore, Ticket, TicketLine, TicketQuery } from '@litebus/core/adapter'
 import {
   allowsStart,
-  defaultGroup,
   inTurnAfter,
   laterHold,
   maxCalledTickets,
@@ -58,7 +57,7 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       const job = fenced(state, lease)
       if (job?.lease === undefined) return Promise.resolve(undefined)
       const queue = state.queueOf({ group })
-      const isOwn = (job.message.group ?? defaultGroup) === group
+      const home = state.queueOf(job.message).tickets
       const now = clock.now()
       const started = requests.map(({ start, ...terms }) => {
         const starts =
@@ -67,7 +66,7 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
           allowsStart(counterOf(queue, now, terms.key), start.key)
         state.dropTickets(job, terms.step)
         if (!starts) {
-          queue.tickets.add({ ...terms, job, isOwn })
+          queue.tickets.add({ ...terms, job, home })
           return false
         }
         queue.limits.takeTokens(start.group.rateLimit, unpaidTokens(terms.cost, start.group), now)
@@ -75,7 +74,7 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
         const hasGroupSlot = start.group.concurrency !== undefined
         const hasKeySlot = start.key.concurrency !== undefined
         const run = { generation: lease.generation, hasGroupSlot, hasKeySlot }
-        if (hasGroupSlot || hasKeySlot) queue.tickets.add({ ...terms, job, isOwn, run })
+        if (hasGroupSlot || hasKeySlot) queue.tickets.add({ ...terms, job, home, run })
         return true
       })
       job.hasTickets = true
@@ -127,14 +126,15 @@ function readLine(queue: GroupQueue, query: TicketQuery, now: number): TicketLin
   return {
     version: queue.calls,
     cutAt,
-    tickets: [...found].map((ticket) => ticketOf(ticket, now)),
+    tickets: [...found].map((ticket) => ticketOf(ticket, ticket.home === tickets, now)),
     counter: counterOf(queue, now),
     counters: new Map([...keys].map((key) => [key, counterOf(queue, now, key)])),
   }
 }
 
 function ticketOf(
-  { job, step, key, cost, position, isOwn, reservedUntil }: StoredTicket,
+  { job, step, key, cost, position, reservedUntil }: StoredTicket,
+  isOwn: boolean,
   now: number,
 ): Ticket {
   return {

@@ -6,7 +6,8 @@ import { isHeld, priorityOf, type Row } from './row.ts'
 /** A step that waits for the limits of a group, or uses its slots. */
 export interface StoredTicket extends TicketTerms {
   readonly job: Row
-  readonly isOwn: boolean
+  /** The tickets of the group of its job. */
+  readonly home: Tickets
   /** Set once it has been called. */
   reservedUntil?: number
   /** Set if its step has started, under the lease with this generation. */
@@ -78,13 +79,28 @@ export class Tickets {
 
   /** What lease calls leave to the running and the called steps of the group, or of a key. */
   share(now: number, ofKey?: string): StepShare {
-    const reserved = [...this.called].filter(
-      ({ key, isOwn, reservedUntil = 0 }) => !isOwn && reservedUntil > now && key === (ofKey ?? key),
-    )
+    const reserved = [...Map.groupBy(this.#reserved(now), ({ home }) => home)]
+      .filter(([home, tickets]) => home !== this && !this.#goesBefore(home, tickets, now))
+      .flatMap(([, tickets]) => tickets.filter(({ key }) => key === (ofKey ?? key)))
     return {
       slots: this.usedSlots(now, ofKey) + reserved.length,
       tokens: reserved.reduce((sum, { cost }) => sum + cost, 0),
     }
+  }
+
+  #reserved(now: number): StoredTicket[] {
+    return [...this.called].filter(({ reservedUntil = 0 }) => reservedUntil > now)
+  }
+
+  /** Whether lease calls ignore the reservations that the jobs of another group have here, by the rule in `LimitStore`. */
+  #goesBefore(origin: Tickets, theirs: readonly StoredTicket[], now: number): boolean {
+    // The loop also reaches the groups that it adds.
+    const reached = new Set([origin])
+    for (const group of reached)
+      for (const { home, job } of group.#reserved(now))
+        if (home !== this) reached.add(home)
+        else if (theirs.every((one) => job.sequence < one.job.sequence)) return true
+    return false
   }
 
   #leaveLine(ticket: StoredTicket): void {

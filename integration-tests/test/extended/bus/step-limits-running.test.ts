@@ -1,11 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, type StepOptions } from '@litebus/bus'
+import { createBus, defineWorkflow, type StepOptions } from '@litebus/bus'
 import { defineHandler, postpone, silentLogger } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
 import { until } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
-import { ask, entries, hourly, paging, summarize, type Options } from '../../../support/workflows/paging.ts'
+import {
+  ask,
+  bill,
+  entries,
+  hourly,
+  paging,
+  summarize,
+  type Options,
+} from '../../../support/workflows/paging.ts'
 
 describe.each(storageKinds)('the limits of steps on a running bus in %s', (kind) => {
   it.each<[string, NonNullable<Options['groups']>, StepOptions, boolean]>([
@@ -60,6 +68,44 @@ describe.each(storageKinds)('the limits of steps on a running bus in %s', (kind)
           state: 'succeeded',
         })
       expect(seen).toEqual({ running: 0, most: 1, calls: 12 })
+    },
+  )
+
+  it.each([{ globalConcurrency: 1 }, { tenantLimits: { concurrency: 1 } }])(
+    "need few runs if two groups with %j use each other's limits",
+    async (limit) => {
+      await using data = await testStorage(kind)
+      const seen = { runs: 0, running: 0, most: 0, calls: 0 }
+      const call = async () => {
+        seen.most = Math.max(seen.most, ++seen.running)
+        await delay(20)
+        seen.running -= 1
+        seen.calls += 1
+      }
+      const calling = (contract: typeof bill, group: string, limitsOf: string) =>
+        defineWorkflow({
+          contract,
+          group,
+          async handle(_, { step }) {
+            seen.runs += 1
+            await step('write', call, { limitsOf })
+          },
+        })
+      await using bus = createBus({
+        storage: data.open(),
+        logger: silentLogger,
+        groups: { crm: limit, erp: limit },
+        handlers: [calling(summarize, 'erp', 'crm'), calling(bill, 'crm', 'erp')],
+      })
+      await bus.start()
+      await bus.transaction(async () => {
+        for (const job of [summarize, bill]) await bus.sendBatch(job, entries(5), { tenantId: 'acme' })
+      })
+      // A job needs one run to get its ticket and one for its step. It can lose further ones in races.
+      const maxRuns = 40
+      await until(() => seen.calls === 10 || seen.runs > maxRuns)
+      expect(seen.runs).toBeLessThanOrEqual(maxRuns)
+      expect(seen.most).toBe(1)
     },
   )
 

@@ -111,7 +111,7 @@ async function take(
       allowsStart(counterOf(usage, key), start.key)
     const hasGroupSlot = starts && start.group.concurrency !== undefined
     const hasKeySlot = starts && start.key.concurrency !== undefined
-    const doc: TicketDocument = { step, cost, priority, isOwn: job.group === group, hasGroupSlot, hasKeySlot }
+    const doc: TicketDocument = { step, cost, priority, hasGroupSlot, hasKeySlot }
     if (starts) {
       takeTokens(usage, null, cost, start.group)
       takeTokens(usage, key, cost, start.key)
@@ -119,6 +119,7 @@ async function take(
     }
     const values = [
       group,
+      job.group,
       starts ? TicketState.running : job.priority,
       key,
       position,
@@ -133,7 +134,7 @@ async function take(
       own.defer(`DELETE FROM ${t.ticket} WHERE ${isTicket(job.seq, step)}`)
     return starts
   })
-  const columns = ['grp', 'state', 'limit_key', 'position', 'reserved_until', 'generation', 'doc']
+  const columns = ['grp', 'job_grp', 'state', 'limit_key', 'position', 'reserved_until', 'generation', 'doc']
   for (const some of inChunks(rows))
     own.defer(`INSERT INTO ${t.ticket} (seq, name, ${columns.join()}) VALUES ${some.join()}
       ON DUPLICATE KEY UPDATE ${columns.map((column) => `${column} = VALUES(${column})`).join()}`)

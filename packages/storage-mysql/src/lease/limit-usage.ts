@@ -31,7 +31,6 @@ export interface TicketDocument {
   readonly step: string
   readonly cost: number
   readonly priority: Priority
-  readonly isOwn: boolean
   readonly hasGroupSlot?: boolean
   readonly hasKeySlot?: boolean
 }
@@ -77,7 +76,8 @@ export async function readUsage(
     `SELECT ${literal(Kind.running)}, k.limit_key, 0, k.doc FROM ${t.ticket} k FORCE INDEX (line)
     STRAIGHT_JOIN ${t.queue} q FORCE INDEX (PRIMARY) ON q.seq = k.seq
     WHERE k.grp = ${grp} AND k.state = ${literal(TicketState.running)} AND q.generation = k.generation AND q.line = ${literal(Line.leased)}`,
-    `SELECT ${literal(Kind.reserved)}, limit_key, 0, doc FROM ${t.ticket} FORCE INDEX (called) WHERE grp = ${grp} AND reserved_until > ${now}`,
+    `SELECT ${literal(Kind.reserved)}, limit_key, 0, doc FROM ${t.ticket} FORCE INDEX (called)
+    WHERE grp = ${grp} AND reserved_until > ${now} AND job_grp IN (${groupsAhead(t.ticket, grp)})`,
   ]
   const ofLeases = `SELECT ${literal(Kind.leased)}, tenant, COUNT(*), NULL FROM ${t.queue} FORCE INDEX (line)
     WHERE line = ${literal(Line.leased)} AND grp = ${grp} GROUP BY tenant`
@@ -102,9 +102,22 @@ export async function readUsage(
     heldUntil: new Map([[null, heldUntil], ...keys]),
   }
   for (const ticket of ticketsOf(Kind.running)) addRunning(usage, ticket)
-  for (const { key, cost } of ticketsOf(Kind.reserved).filter(({ isOwn }) => !isOwn))
+  for (const { key, cost } of ticketsOf(Kind.reserved))
     for (const owner of [null, key]) usage.reserved.set(owner, [...(usage.reserved.get(owner) ?? []), cost])
   return usage
+}
+
+/**
+ * Selects the other groups whose jobs keep their reservations in `grp`, by the rule in `LimitStore`. From each such `origin`, the
+ * walk follows reservations to the groups of their jobs.
+ */
+function groupsAhead(ticket: string, grp: string): string {
+  return `WITH RECURSIVE w (origin, oldest, reached, is_older) AS (
+      SELECT r.job_grp, MIN(r.seq), r.job_grp AS reached, 0 FROM ${ticket} r FORCE INDEX (called)
+      WHERE r.grp = ${grp} AND r.reserved_until > ${now} AND r.job_grp <> ${grp} GROUP BY r.job_grp
+      UNION SELECT w.origin, w.oldest, r.job_grp, r.seq < w.oldest FROM w JOIN ${ticket} r FORCE INDEX (called)
+      ON r.grp = w.reached AND r.reserved_until > ${now} WHERE w.reached <> ${grp}
+    ) SELECT origin FROM w GROUP BY origin HAVING MAX(reached = ${grp} AND is_older) = 0`
 }
 
 /** Counts the slots of a running step. */

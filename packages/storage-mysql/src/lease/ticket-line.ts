@@ -17,7 +17,7 @@ export function callCellOf(group: string): string {
 /** The rows that one statement of a walk reads. It then skips to the next key, however many tickets the last one has. */
 const pageSize = 64
 
-const columns = `SELECT seq, limit_key, position, reserved_until - ${now} AS reserved_for, doc`
+const columns = `SELECT seq, limit_key, position, job_grp = grp AS is_own, reserved_until - ${now} AS reserved_for, doc`
 
 export async function readTicketLine(context: Context, query: TicketQuery): Promise<TicketLine> {
   const { ticket, cell } = context.t
@@ -83,10 +83,11 @@ async function walk(
 }
 
 function ticketOf(row: Row): Ticket {
-  const { step, cost, priority, isOwn } = parsed(row.doc) as TicketDocument
+  const { step, cost, priority } = parsed(row.doc) as TicketDocument
   const reservedFor = integerOrNull(row.reserved_for)
   return {
-    ...{ sequence: text(row.seq), step, key: text(row.limit_key), cost, priority, isOwn },
+    ...{ sequence: text(row.seq), step, key: text(row.limit_key), cost, priority },
+    isOwn: integer(row.is_own) === 1,
     position: integer(row.position),
     ...(reservedFor !== null && { reservedForMs: reservedFor / 1000 }),
   }

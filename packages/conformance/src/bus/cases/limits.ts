@@ -35,6 +35,19 @@ const read = (inbox: InboxStore, more: Partial<TicketQuery> = {}) =>
     ...{ keys: [], sequences: [], lapsedMs: 0, ...more },
   })
 
+/** Adds a due job to the group `own`, with a reservation in the group `limiting`. */
+async function aCalledJob(inbox: InboxStore, own: string, limiting: string): Promise<Lease> {
+  await append(inbox, 1, { group: own, tenantId: 'acme' })
+  const leases = (await leaseAll(inbox, { group: own })).map(({ lease }) => lease)
+  const job = leases.at(-1)
+  ok(job)
+  await inbox.limits.take(job, limiting, [waiting('a', 'acme')])
+  await inbox.release(leases)
+  const terms = { version: (await read(inbox, { group: limiting })).version, reserveMs: hourMs }
+  ok(await inbox.limits.call(limiting, [{ sequence: job.sequence, step: 'a' }], terms))
+  return job
+}
+
 const stepsIn = async (inbox: InboxStore, more?: Partial<TicketQuery>): Promise<string[]> =>
   (await read(inbox, more)).tickets.map(({ step }) => step).sort()
 
@@ -240,6 +253,37 @@ export const limitCases: readonly BusCase[] = [
       )
       await append(inbox, 3, { group })
       deepStrictEqual((await leaseAll(inbox, { group, globalConcurrency: 2 })).length, 1)
+    },
+  },
+  ...Object.entries({
+    slots: { globalConcurrency: 1 },
+    'slots of a key': { tenantLimits: { concurrency: 1 } },
+    tokens: { rateLimit: { ...rateLimit, burst: 1 } },
+  }).map(([name, limits]): BusCase => ({
+    concern,
+    title: `if called jobs of two groups have reserved each other's ${name}, the oldest job is leased`,
+    async run({ storage: { inbox } }) {
+      const old = await aCalledJob(inbox, 'erp', 'crm')
+      await aCalledJob(inbox, 'crm', 'erp')
+      await aCalledJob(inbox, 'erp', 'crm')
+      deepStrictEqual(await leaseAll(inbox, { group: 'crm', ...limits }), [])
+      deepStrictEqual(
+        (await leaseAll(inbox, { group: 'erp', ...limits })).map(({ lease }) => lease.id),
+        [old.id],
+      )
+    },
+  })),
+  {
+    concern,
+    title: 'a reservation gives way to an older job only if the reservations form a circle',
+    async run({ storage: { inbox } }) {
+      const leasedIn = async (one: string) =>
+        (await leaseAll(inbox, { group: one, globalConcurrency: 1 })).length
+      await aCalledJob(inbox, 'erp', 'crm')
+      await aCalledJob(inbox, 'shop', 'erp')
+      deepStrictEqual(await leasedIn('erp'), 0)
+      await aCalledJob(inbox, 'crm', 'shop')
+      deepStrictEqual([await leasedIn('crm'), await leasedIn('erp')], [0, 1])
     },
   },
   {

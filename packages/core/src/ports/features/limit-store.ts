@@ -111,6 +111,11 @@ export interface LimitReader {
  *
  * `MessageStore.lease` respects all of this if its request has a limit. It takes nothing during a hold, counts the slots of
  * running steps, and leaves a slot and `cost` tokens to each ticket that has a reservation and is not `isOwn`.
+ *
+ * The exception is a circle of reservations, in which no job could be leased. Group A waits for group B if a job of B has a
+ * reservation in A. Lease calls of A ignore the reservations of B's jobs if a job of A is older than all of them, by `sequence`,
+ * and has a reservation in B, or in a group for which B waits directly or through others. So the oldest job of a circle can be
+ * leased, and keeps its own reservation.
  */
 export interface LimitStore extends LimitReader {
   /** Holds a group, or one key in it. A hold that ends later stays. */

@@ -69,7 +69,7 @@ begin
   end loop;
   v_keys := p_keys || array(select k.limit_key from unnest(v_tickets) k);
   return json_build_object('version', coalesce(v_version, 0), 'cuts', v_cuts,
-    'tickets', array(select json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.is_own,
+    'tickets', array(select json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.job_group = p_group,
       1000 * date_part('epoch', k.reserved_until - v_now)) from unnest(v_tickets) k),
     'counter', (select ${asJson} from (${counter(names)}) t),
     'counters', (select json_object_agg(u.key, ${asJson})
@@ -143,9 +143,9 @@ begin
     end if;
     if v_job.has_tickets then delete from ${ticket} k where k.seq = p_seq and k.step = r.step; end if;
     if not v_starts or v_has_group_slot or v_has_key_slot then
-      insert into ${ticket} (seq, step, generation, cost, position, priority, is_own, has_group_slot, has_key_slot, group_name, limit_key)
+      insert into ${ticket} (seq, step, generation, cost, position, priority, job_group, has_group_slot, has_key_slot, group_name, limit_key)
       values (p_seq, r.step, case when v_starts then p_generation end, r.cost, r.position, v_job.priority,
-        v_job.group_name = p_group, v_has_group_slot, v_has_key_slot, p_group, r.key);
+        v_job.group_name, v_has_group_slot, v_has_key_slot, p_group, r.key);
       v_has_stored := true;
     end if;
     v_started := v_started || v_starts;
