@@ -22,6 +22,9 @@ export class Returns {
 }
 
 async function until(expectation: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const end = performance.now() + limitMs; !(await holds()); await delay(2))
+  const end = performance.now() + limitMs
+  while (!(await holds())) {
     if (performance.now() > end) throw new Error(`expected ${expectation} within ${String(limitMs)} ms`)
+    await delay(2)
+  }
 }

@@ -72,7 +72,9 @@ export function testHandles(
     const events: string[] = []
     scripts.set(id, async (send, attempt) => {
       if (attempt === 1) await rollBack((transaction) => send(transaction).then(() => events.push('undone')))
-      await library.transaction(async (transaction) => void (await send(transaction)))
+      await library.transaction(async (transaction) => {
+        await send(transaction)
+      })
       events.push('sent')
       if (attempt === 1) throw new Error('the mail server is down')
     })

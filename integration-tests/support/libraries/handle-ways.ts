@@ -91,14 +91,14 @@ const mikroOrm: Ways<MikroOrmManager> = {
     fork: (em) => em.fork({ keepTransactionContext: true }),
     async begin(em) {
       const inner = em.fork({ keepTransactionContext: true })
-      await inner.begin({ ctx: em.getTransactionContext() })
+      await inner.begin({ ctx: em.getTransactionContext<object>() })
       return inner
     },
   },
   rollbacks: {
     async rollback(em, send) {
       const inner = em.fork({ keepTransactionContext: true })
-      await inner.begin({ ctx: em.getTransactionContext() })
+      await inner.begin({ ctx: em.getTransactionContext<object>() })
       await send(inner)
       await inner.rollback()
     },

@@ -183,7 +183,7 @@ export async function readLoans({ services, instances, journal: { loans } }: Sys
           status: details.status,
           pendingJobs: details.pendingJobs,
           steps: details.steps.map((step) => step.name),
-          deadLetterIds: details.deadLetters?.map(({ id }) => id) ?? [],
+          deadLetterIds: details.deadLetters.map(({ id }) => id),
           isListed: stuck.some((one) => one.key === key),
           isInDoctor: warning?.problem.includes(key) ?? false,
         })

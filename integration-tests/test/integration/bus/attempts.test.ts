@@ -62,7 +62,7 @@ describe.each(storageKinds)('in %s', (storageKind) => {
         handle() {},
       })
       const bus = await open(scope, {
-        handlers: [handlerOf(() => (isDown ? failWith(503) : void done++)), other],
+        handlers: [handlerOf(() => (isDown ? failWith(503) : void (done += 1))), other],
         telemetry: {
           ...noTelemetry,
           count({ name }) {

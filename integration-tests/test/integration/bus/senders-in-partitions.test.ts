@@ -29,7 +29,7 @@ async function openPartitions(kind: string, scope: AsyncDisposableStack) {
   const store = (schema: string) => postgresStorage({ connection: url, schema, logger: silentLogger })
   return {
     open: () => ({ eu: store('eu'), us: store('us') }),
-    async pass(days: number) {
+    pass: async (days: number) => {
       const back = (column: string) => `set ${column} = ${column} - interval '${String(days)} days'`
       for (const schema of ['eu', 'us'])
         await pool.query(`update ${schema}.inbox_done ${back('ended_at')};

@@ -126,7 +126,8 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
 })
 
 it('a quiet job gets a comment every 15 seconds', async () => {
-  using _ = { [Symbol.dispose]: () => jest.useRealTimers() }
+  using timers = new DisposableStack()
+  timers.defer(() => jest.useRealTimers())
   jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] })
   const watch = () => ({
     [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => undefined) }),

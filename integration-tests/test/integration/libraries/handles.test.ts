@@ -24,7 +24,9 @@ describe.each([...testedLibraries, ...onPostgresJs4.slice(0, 1), ...pgClients.sl
   ({ name, open }) => {
     testHandles(name, async (scope) => {
       const { url } = await openDatabase(scope)
-      const opened = scope.adopt(await open(url), async ({ close }) => void (await close()))
+      const opened = scope.adopt(await open(url), async ({ close }) => {
+        await close()
+      })
       const storage = opened.storage(postgresStorage({ connection: url, logger: silentLogger }))
       return { ...opened, storage, rowOf: (id) => ({ id }) }
     })

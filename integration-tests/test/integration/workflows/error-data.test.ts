@@ -326,6 +326,6 @@ it('keeps the message of a listed instance that is no error, as in a validation 
   class Item {
     message = 'email is invalid'
   }
-  const messages: Decide = (error) => (error.errors as Item[]).map(({ message }) => message).join()
+  const messages = ({ errors }: { errors: Item[] }) => errors.map(({ message }) => message).join()
   expect(await run(failing({ errors: [new Item()] }), messages)).toMatchObject(twice('email is invalid'))
 })

@@ -18,8 +18,9 @@ export type NamedErrors = Readonly<Record<string, ErrorClass | ErrorTest>>
 
 /** Tells a class from a test, which has a prototype too if it is declared with `function`. */
 export function isErrorClass(entry: ErrorClass | ErrorTest): entry is ErrorClass {
-  const { value, writable }: { readonly value?: unknown; readonly writable?: boolean } =
+  const descriptor: TypedPropertyDescriptor<unknown> =
     Object.getOwnPropertyDescriptor(entry, 'prototype') ?? {}
+  const { value, writable } = descriptor
   if (typeof value !== 'object' || value === null) return false
   return writable === false || 'message' in value || Object.hasOwn(entry, Symbol.hasInstance)
 }

@@ -105,5 +105,5 @@ function adopt(transaction: Transaction, scope: TrackedScope): TrackedScope {
  * part of the work around it, like one that has been released.
  */
 function isLeftOpen(savepoint: object): boolean {
-  return 'where' in Object((savepoint as Transaction).options)
+  return 'where' in (Object((savepoint as Transaction).options) as object)
 }
