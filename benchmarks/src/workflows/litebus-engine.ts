@@ -50,16 +50,19 @@ export async function openLiteBus(scope: AsyncDisposableStack, connection: strin
       if (state !== 'succeeded') throw new Error(`expected a job to succeed, found the state ${state}`)
     },
     async enqueue(count) {
-      const transaction = await pool.connect()
-      await transaction.query('begin')
-      await bus.sendBatch(
-        jobOf('steps3'),
-        range(count).map((message) => ({ message })),
-        { transaction },
-      )
-      return async () => {
-        await transaction.query('commit')
-        transaction.release()
+      const [written, released] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()]
+      const committed = bus.transaction(async () => {
+        await bus.sendBatch(
+          jobOf('steps3'),
+          range(count).map((message) => ({ message })),
+        )
+        written.resolve(undefined)
+        await released.promise
+      })
+      await Promise.race([written.promise, committed])
+      return () => {
+        released.resolve(undefined)
+        return committed
       }
     },
     signal: (id) => bus.sendSignal(go, {}, { job: jobOf('signal'), id }),
