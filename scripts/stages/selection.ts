@@ -62,7 +62,7 @@ export function isQuick(selected: readonly Part[]): boolean {
 export function describeSelection(selected: readonly Part[]): string {
   if (!isQuick(selected)) return `Running: ${selected.join(', ')}.\n\n`
   return `This runs the quick unit tests, and ${String(guaranteeFiles.length)} test files on a temporary PostgreSQL server, which prove the guarantees in the README.
-It takes about a minute on two cores.\n\n`
+It takes one to two minutes on two cores.\n\n`
 }
 
 /** Says how to run the parts that were not selected. */

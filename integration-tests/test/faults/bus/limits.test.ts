@@ -74,3 +74,55 @@ test('three processes stay within the limits of an API, and a killed one frees i
   const perSecond = arrivals.map((from) => arrivals.filter((at) => at >= from && at < from + 1000).length)
   expect(Math.max(...perSecond)).toBeLessThanOrEqual(10 + 2)
 }, 180_000)
+
+test('a process that is killed during a step frees the slot of its key, and no key exceeds its concurrency', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { url } = scope.use(await server.migratedDatabase())
+  const workers: WorkerProcess[] = []
+  const open = new Set<{ readonly worker: number; readonly key: number }>()
+  let [calls, mostOfKey] = [0, 0]
+  let killed: number | undefined
+  const api = scope.use(
+    createServer((request, response) => {
+      const [, worker = -1, key = -1] = String(request.url).split('/').map(Number)
+      const call = { worker, key }
+      open.add(call)
+      const ofKey = [...open].filter((other) => other.key === key && other.worker !== killed)
+      mostOfKey = Math.max(mostOfKey, ofKey.length)
+      if (++calls === 5) {
+        killed = worker
+        void workers[worker]?.kill()
+      } else
+        setTimeout(() => {
+          open.delete(call)
+          response.writeHead(204).end()
+        }, 100)
+    }).listen(0, '127.0.0.1'),
+  )
+  await once(api, 'listening')
+  const { port } = api.address() as AddressInfo
+  for (const index of ['0', '1']) {
+    const env = { DATABASE_URL: url, API_URL: `http://127.0.0.1:${String(port)}/${index}` }
+    workers.push(scope.use(await startWorker('limited-steps-worker', env)))
+  }
+  const { inbox } = scope.use(postgresStorage({ connection: url }))
+  const job = { contractName: 'sync', contractVersion: 1 }
+  await inbox.append(
+    Array.from({ length: 12 }, (_, n) => ({ ...job, id: uuidV7(), body: Buffer.from(String(n)) })),
+  )
+
+  await eventually(
+    async () => {
+      expect(await inbox.statusCounts()).toMatchObject({
+        awaiting: 0,
+        leased: 0,
+        retryScheduled: 0,
+        parked: 0,
+      })
+    },
+    { expectation: 'all jobs to succeed before any lease expires', timeoutMs: 120_000, intervalMs: 500 },
+  )
+  expect(calls).toBeGreaterThan(24)
+  expect(mostOfKey).toBe(1)
+  expect(await inbox.limits.countTickets('api', 100)).toBe(0)
+}, 180_000)
