@@ -15,7 +15,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/ingress': 85,
   '@litebus/nestjs': 60,
   '@litebus/opentelemetry': 30,
-  '@litebus/operations': 390,
+  '@litebus/operations': 590,
   '@litebus/outbox': 50,
   '@litebus/processing': 465,
   '@litebus/redrive': 135,

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
@@ -14,7 +14,7 @@ const program = await readFile(
 test.each(['postgres', 'mysql'] as const)(
   'on %s, the jobs that a resumable handler has begun end as workflows, and repeat no step',
   async (storage) => {
-    await using released = await createExampleProject((await checkOutRelease(previousRelease)).folder)
+    await using released = await createExampleProject((await checkOutRelease(releases.twelfth)).folder)
     await using current = await createExampleProject()
     const code = program.replaceAll('postgres', storage)
     await released.add({ name: 'service', code: forPreviousRelease(code) })
