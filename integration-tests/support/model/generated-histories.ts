@@ -24,7 +24,7 @@ const shortRuns = {
   memory: { histories: 25, commands: 30 },
   postgres: { histories: 6, commands: 12 },
   mysql: { histories: 6, commands: 12 },
-  partitions: { histories: 6, commands: 12 },
+  partitions: { histories: 5, commands: 24 },
 }
 /** The rules that even a short run must reach. The scenarios reach all. */
 const basicRules: readonly RuleName[] = [
