@@ -107,7 +107,7 @@ test('the plan of run-now counts each delay and backoff, also one beside the sel
   await shop.deploy({ onCancel: 'throw' })
   const { err } = await shop.run(runNow, 'no')
   expect(err).toContain('Backoffs that end early: 1.')
-  expect(err).toContain(`Their ids are ${String(shop.ids.get('declined in a race'))}.`)
+  expect(err).toContain(`while another branch waits: ${String(shop.ids.get('declined in a race'))}.`)
   expect((await shop.run(runNow.replace('--all', String(shop.ids.get('today'))), '1')).code).toBe(0)
   expect(shop.effects).toEqual(before)
 }, 240_000)

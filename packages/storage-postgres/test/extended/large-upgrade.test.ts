@@ -25,7 +25,7 @@ it('leaves the search indexes of a large table to the statements that doctor pri
     await operations.find('inbox', { text: 'cart-7', by: ['correlationId'] }, { limit: 9 }),
   ).toHaveLength(1)
   const [, ...statements] = await remedies()
-  expect(statements).toEqual(Array(5).fill(expect.stringContaining('create index concurrently "inbox_by_')))
+  expect(statements).toEqual(Array(6).fill(expect.stringContaining('create index concurrently "inbox_by_')))
   for (const statement of statements) await pool.query(statement)
   expect(await remedies()).toEqual([])
 })
