@@ -7,6 +7,8 @@ import {
   defineWorkflow,
   sendSignal,
   type ChildOutcome,
+  type JobOutcome,
+  type JobStatus,
   type StepContext,
   type WorkflowContext,
 } from '@litebus/bus'
@@ -52,6 +54,8 @@ const newWorld = (seed: number) => ({
   effects: [] as string[],
   begun: new Map<string, number>(),
   writes: 0,
+  /** How often a run has got the results of children that it had sent itself. */
+  stays: 0,
   run: newRun(),
 })
 type World = ReturnType<typeof newWorld>
@@ -76,12 +80,50 @@ export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, co
     [...worlds].map(async ([id, world]) => ({ ...world, end: await bus.jobOf(job, id).status() })),
   )
   await bus.advance(farMs)
-  for (const { seed, program, effects, end } of ends) {
-    const outcome =
-      'result' in end ? { result: end.result } : 'failure' in end ? { code: end.failure.code } : end
-    expect({ seed, outcome, effects: effects.sort() }).toEqual({ seed, ...(await runPlain(program)) })
-  }
+  for (const { end, ...world } of ends) await expectEnd(world, end)
   expect(warnings.filter((text) => text.includes('has changed'))).toEqual([])
+}
+
+/**
+ * Runs programs that have children and never sleep, on a bus with real time, where a parent can wait for them in its slot. Returns how
+ * often one has done so.
+ */
+export async function expectSameOnRunningBus(kind: StorageKind, count: number): Promise<number> {
+  const worlds = new Map<string, World>()
+  const worldOf = (id: string) => worlds.get(id) ?? newWorld(0)
+  await using data = await testStorage(kind)
+  await using bus = createBus({
+    storage: data.open(),
+    handlers: handlersOf(worldOf, 20),
+    worker: { concurrency: 64 },
+    logger: silentLogger,
+  })
+  await bus.prepare()
+  injectFaults(bus.storage.inbox, worldOf)
+  for (let seed = 1; worlds.size < count; seed++) {
+    const world = { ...newWorld(seed), faults: new Map() }
+    const kinds = new Set(world.leaves.map((leaf) => leaf.kind))
+    if (!kinds.has('children') || !kinds.isSubsetOf(new Set(['step', 'children', 'earlySignals']))) continue
+    const { id } = await bus.send(job, undefined)
+    worlds.set(id, world)
+    await sendEarlySignals(bus, id, world)
+  }
+  await bus.start()
+  for (const [id, world] of worlds) {
+    const end = await bus.jobOf(job, id).wait({ timeoutMs: 120_000 })
+    await bus.drain()
+    await expectEnd(world, end)
+  }
+  return worlds.values().reduce((sum, { stays }) => sum + stays, 0)
+}
+
+async function expectEnd(
+  { seed, program, effects }: World,
+  end: JobOutcome<unknown> | JobStatus<unknown>,
+): Promise<void> {
+  const outcome =
+    'result' in end ? { result: end.result } : 'failure' in end ? { code: end.failure.code } : end
+  expect({ seed, outcome, effects: effects.sort() }).toEqual({ seed, ...(await runPlain(program)) })
 }
 
 /**
@@ -143,12 +185,12 @@ async function sendEarlySignals(bus: Parameters<typeof sendSignal>[0], id: strin
       await sendSignal(bus, signalOf(name), key, { job, id, key })
 }
 
-function handlersOf(worldOf: (id: string) => World) {
+function handlersOf(worldOf: (id: string) => World, initialDelayMs = 1000) {
   const workflow = defineWorkflow({
     contract: job,
     maxAttempts: defaultAttempts,
     finalErrors: { Refused },
-    backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
+    backoff: { kind: 'fixed', initialDelayMs, jitter: 'none' },
     handle(_, context) {
       const world = worldOf(context.messageId)
       return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
@@ -221,8 +263,12 @@ async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Prom
       return receive('a', farMs)
     case 'noAnswer':
       return [name, await receive('', leaf.ms)]
-    case 'children':
-      return (await runAll(name, child, [{ id, name }, { name: '' }, { id, name }])).map(resultOf)
+    case 'children': {
+      const areNew = !world.effects.includes(`child ${name}`)
+      const ends = await runAll(name, child, [{ id, name }, { name: '' }, { id, name }])
+      if (areNew) world.stays += 1
+      return ends.map(resultOf)
+    }
     case 'quietChild':
       return resultOf(await run(name, child, { name }, { afterMs: leaf.ms, timeoutMs: farMs, mustFinish }))
     case 'lateChild':

@@ -1,5 +1,5 @@
 import type { Command } from '../history.ts'
-import { drain, on, scenario, variantsOfFirst, wait } from './scenario.ts'
+import { drain, on, scenario, times, variantsOfFirst, wait } from './scenario.ts'
 
 const all = (['smooth', 'bumpy', 'stranded'] as const).map((trip): Command => ({ on, trip }))
 const surveys = (['plain', 'holdKey', 'plain'] as const).map((survey, n): Command => ({ on: n, survey }))
@@ -8,7 +8,16 @@ const finish = { on, rollout: 'finish' } as const
 const judges = ['stepsOnce', 'stepWaits', 'stepOutput'] as const
 const service = { trips: true } as const
 
+/** The children of these trips end at once. */
+export const quickTrips = scenario(
+  'parents wait in their slots for quick children',
+  ['stepsOnce', 'localWakeUps'],
+  service,
+  times(12, { on, trip: 'bumpy' }),
+)
+
 export const trips = [
+  quickTrips,
   scenario(
     'jobs resume in releases that add, reorder and remove steps, and after a rollback',
     judges,

@@ -11,7 +11,7 @@ import { hotelGroup, surveyHandlerOf } from './surveys.ts'
 
 export const tripGroup = 'trips'
 const trip = defineJob<{ label: string; failures: number; isAbroad: boolean }>({ name: 'trip', version: 1 })
-const leg = defineJob<{ label: string; name: string }, string>({ name: 'leg', version: 1 })
+const leg = defineJob<{ label: string; name: string; isSlow: boolean }, string>({ name: 'leg', version: 1 })
 const receipt = defineContract<string>({ name: 'trip-receipt', version: 1 })
 
 /** Names that are joined with `+` run concurrently. The releases add, reorder and remove steps. */
@@ -71,11 +71,13 @@ export function tripHandlersOf(release: Release, environment: Environment) {
         isLimited ? { limitsOf: 'fares' } : {},
       )
     if (name === 'legs') {
+      const areNew = legs.every((one) => countOf(label, one) === 0)
       const ends = await context.runAll(
         name,
         leg,
-        legs.map((one) => ({ label, name: one })),
+        legs.map((one) => ({ label, name: one, isSlow: one === legs[0] && failures !== 1 })),
       )
+      if (areNew) journal.trips.stays.push({ label, step: journal.step() })
       return ends.map((end) => (end.state === 'succeeded' ? end.result : end.state)).join()
     }
     const nap = naps.get(label) ?? { fromMs: world.clock.now() }
@@ -116,10 +118,10 @@ export function tripHandlersOf(release: Release, environment: Environment) {
     defineHandler({
       ...common,
       contract: leg,
-      async handle({ label, name }, { transaction }) {
+      async handle({ label, name, isSlow }, { transaction }) {
         await write(transaction, label, name)
-        // The first child ends last.
-        return name === legs[0] && countOf(label, name) === 1 ? postpone({ afterMs: 10_000 }) : name
+        // In most trips, the first child ends last.
+        return isSlow && countOf(label, name) === 1 ? postpone({ afterMs: 10_000 }) : name
       },
     }),
     defineHandler({

@@ -21,6 +21,8 @@ export class TripJournal {
   readonly holds: { service: string; label: string; key?: string; fromMs: number }[] = []
   /** From the start to the end of each change of an operator. Lowered limits allow one call at a time. */
   readonly limitChanges: { service: string; isLowered: boolean; fromMs: number; untilMs: number }[] = []
+  /** When a run has got the results of children that it had sent itself, and so has waited in its slot. */
+  readonly stays: { label: string; step: number }[] = []
   readonly ticketsLeft: number[] = []
   readonly finished = new Set<string>()
   /** Whether a deployment has changed the steps. */

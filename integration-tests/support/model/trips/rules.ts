@@ -38,6 +38,16 @@ function* stepWaits({ trips: { naps, values } }: Journal) {
     if (name === 'legs') yield value !== legs.join() && `the children of ${label} returned ${String(value)}`
 }
 
+/** A parent that this process has woken for its children goes on only after each of them has taken effect. */
+function* localWakeUps(journal: Journal) {
+  for (const { label, step } of journal.trips.stays)
+    for (const name of legs)
+      yield (
+        !effectsOf(journal, label, [name]).some((one) => one.step < step) &&
+        `${label} went on before its child ${name}`
+      )
+}
+
 /** After a cancellation, neither a step nor a child takes effect. */
 function* cancelledParents(journal: Journal) {
   for (const { label, cancelledAt } of journal.trips.sent)
@@ -124,5 +134,6 @@ export const tripRules = {
   interruptedSteps,
   stepsOnce,
   stepWaits,
+  localWakeUps,
   cancelledParents,
 }

@@ -1,7 +1,8 @@
-import { describe, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { expectLifetimeAsPlain } from '../../../support/workflows/lifetime/on-bus.ts'
-import { expectSameAsPlain } from '../../../support/workflows/on-bus.ts'
+import { expectSameAsPlain, expectSameOnRunningBus } from '../../../support/workflows/on-bus.ts'
+import { countSharedCheckpoints } from '../../../support/workflows/shared-checkpoints.ts'
 
 const firstSeed = Number(process.env.LITEBUS_SEED ?? 1000)
 const seedsOf = (count: number, perTest: number) =>
@@ -17,6 +18,12 @@ describe.each(storageKinds)('generated workflows in %s', (kind) => {
     (seed) => expectSameAsPlain(kind, seed, perBus),
     600_000,
   )
+
+  it('end alike on a running bus, with local wake-ups and shared checkpoints in use', async () => {
+    using shared = countSharedCheckpoints()
+    expect(await expectSameOnRunningBus(kind, 30)).toBeGreaterThan(0)
+    expect(shared.count() > 0).toBe(kind === 'PostgreSQL')
+  }, 600_000)
 
   it.each(seedsOf(count, perTest))(
     'are aborted, cancelled and changed alike, from seed %i',
