@@ -88,7 +88,12 @@ const on =
 /** If its target is gone, the refusal of a call is an answer too, from which an operator concludes that the work is done. */
 const orGone = (call: Promise<unknown>) =>
   call.catch((error: unknown) => {
-    if (!/found (?:none|no |gone)/u.test(String(error))) throw error
+    if (
+      !/found (?:none|no |gone)|No running instance|is not (?:pending|running)|does not exist\./u.test(
+        String(error),
+      )
+    )
+      throw error
   })
 
 const ofBus: Record<string, Arrange> = {

@@ -126,6 +126,8 @@ await describeWithServices('the wait of a repeated call', ['startPostgresNode'],
     const repeat = async () => {
       expect(await bus.transaction(() => bus.send(work, 'a', once))).toMatchObject({ outcome: 'alreadySent' })
     }
+    // The first call after a change of the catalog can prune its pages, and a commit waits for that WAL too.
+    await observe(repeat)
     expect(await observe(repeat)).toEqual(expected)
   })
 })
