@@ -2,12 +2,26 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, test } from '@jest/globals'
+import type { InboxStore } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { startWorker, type WorkerProcess } from '../../../support/processes/worker-process.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'
 
 const server = await postgres()
+
+const untilAllSucceed = (inbox: Pick<InboxStore, 'statusCounts'>) =>
+  eventually(
+    async () => {
+      expect(await inbox.statusCounts()).toMatchObject({
+        awaiting: 0,
+        leased: 0,
+        retryScheduled: 0,
+        parked: 0,
+      })
+    },
+    { expectation: 'all messages to succeed before any lease expires', timeoutMs: 120_000, intervalMs: 500 },
+  )
 
 test('three processes stay within the limits of an API, and a killed one frees its slots', async () => {
   await using scope = new AsyncDisposableStack()
@@ -58,17 +72,7 @@ test('three processes stay within the limits of an API, and a killed one frees i
     })),
   )
 
-  await eventually(
-    async () => {
-      expect(await inbox.statusCounts()).toMatchObject({
-        awaiting: 0,
-        leased: 0,
-        retryScheduled: 0,
-        parked: 0,
-      })
-    },
-    { expectation: 'all calls to succeed before any lease expires', timeoutMs: 120_000, intervalMs: 500 },
-  )
+  await untilAllSucceed(inbox)
   expect([answered.size, mostOpen]).toEqual([200, 2])
   // Ten leases start in a half-open second. Up to two earlier ones may reach the API late, however slow the machine is.
   const perSecond = arrivals.map((from) => arrivals.filter((at) => at >= from && at < from + 1000).length)
@@ -111,17 +115,7 @@ test('a process that is killed during a step frees the slot of its key, and no k
     Array.from({ length: 12 }, (_, n) => ({ ...job, id: uuidV7(), body: Buffer.from(String(n)) })),
   )
 
-  await eventually(
-    async () => {
-      expect(await inbox.statusCounts()).toMatchObject({
-        awaiting: 0,
-        leased: 0,
-        retryScheduled: 0,
-        parked: 0,
-      })
-    },
-    { expectation: 'all jobs to succeed before any lease expires', timeoutMs: 120_000, intervalMs: 500 },
-  )
+  await untilAllSucceed(inbox)
   expect(calls).toBeGreaterThan(24)
   expect(mostOfKey).toBe(1)
   expect(await inbox.limits.countTickets('api', 100)).toBe(0)
