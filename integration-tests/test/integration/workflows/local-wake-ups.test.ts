@@ -90,6 +90,31 @@ it('a signal that precedes the end of a quick child wins the race against it', a
   for (let round = 0; round < 5; round++) expect(await service.run()).toEqual(succeeded('received'))
 })
 
+it('a workflow that is running a step gets a signal of its own process without a poll', async () => {
+  const waiting = Promise.withResolvers<string>()
+  const flow = workflow(async ({ step, receive, messageId }) => {
+    id = messageId
+    const signal = receive('signal', note, { timeoutMs: hour })
+    await step('outlast', async () => void (await signal))
+    return (await signal).state
+  })
+  let id = ''
+  // The run asks for a timer when it begins to poll. That timer never fires.
+  const clock: typeof systemClock = {
+    ...systemClock,
+    schedule(delayMs, run) {
+      if (!new Error().stack?.split('\n')[2]?.includes('engine/run.ts'))
+        return systemClock.schedule(delayMs, run)
+      waiting.resolve(id)
+      return { cancel: () => undefined }
+    },
+  }
+  await using service = await start('memory', { handlers: [flow], clock })
+  const result = service.run()
+  await service.bus.sendSignal(note, 'now', { job: parent, id: await waiting.promise })
+  expect(await result).toEqual(succeeded('received'))
+})
+
 describe('a slot is spare', () => {
   const spareSlotOf = (context: Parameters<typeof executionOf>[0]) =>
     executionOf(context).stepHost?.().attempts?.spareSlot()

@@ -4,8 +4,11 @@
  */
 import { systemClock } from '@litebus/core'
 
-/** `ended` follows the commit of a success or dead letter. `left` stands for any other end of the lease, such as a retry. */
-type JobHint = 'started' | 'ended' | 'left'
+/**
+ * `ended` follows the commit of a success or dead letter. `left` stands for any other end of the lease, such as a retry. `signalled`
+ * follows the commit of a signal that this process has sent.
+ */
+type JobHint = 'started' | 'ended' | 'left' | 'signalled'
 
 /** How long a parent stays for children of which none is running here, and how long it stays at most. */
 export const stayMs = { idle: 50, longest: 250 }
@@ -45,7 +48,7 @@ export function createLocalJobs(): LocalJobs {
         listen(id, (hint) => {
           if (hint === 'started') started.add(id)
           else if (hint === 'left') giveUp()
-          else if (unfinished.delete(id) && unfinished.size === 0) resolve(true)
+          else if (hint === 'ended' && unfinished.delete(id) && unfinished.size === 0) resolve(true)
         }),
       )
       // These limits concern real work, so they also have to pass while the clock of a test stands still.

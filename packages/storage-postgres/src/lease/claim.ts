@@ -33,7 +33,11 @@
  * key still been running, `claim` would have declined row 41, and this process would have notified the group
  * after the commit.
  *
- * Conditions. A row is claimed only if all of these hold:
+ * Awaited rows. Somebody waits for the child of a workflow, and for a job that a signal wakes. The commit that writes the child
+ * or the signal claims such a row even while the process polls or has had no break, if the last poll left no backlog. It can
+ * then overtake only the rows of the last 20 ms. A woken job is claimed by the SQL function `claim_woken`.
+ *
+ * Conditions. Any other row is claimed only if all of these hold:
  * - The group is caught up, and `leaseOnWrite` is not `false`.
  * - At least one slot is still free after the claim.
  * - The handlers have had a break in the last 500 ms, and no message has failed in the last second.
@@ -55,6 +59,7 @@ import {
   type LeaseGuard,
   type LeaseRequest,
   type NewMessage,
+  type NewSignal,
   inFreshContext,
 } from '@litebus/core/adapter'
 import { matchesFilter } from '@litebus/core/internal'
@@ -171,11 +176,11 @@ export class GroupClaims {
   }
 
   /** Whether all these messages could be claimed now. */
-  accepts(messages: readonly NewMessage[]): boolean {
+  accepts(messages: readonly NewMessage[], areAwaited: boolean): boolean {
     const request = this.#request
     return (
       request !== undefined &&
-      this.#hasRoom(messages.length) &&
+      this.#hasRoom(messages.length, areAwaited) &&
       messages.every(
         (message) =>
           (message.visibility ?? message.priority) === undefined &&
@@ -189,13 +194,29 @@ export class GroupClaims {
    * Starts the claim of messages that were written without a notification. If the claim leaves any of them
    * unleased, the processors of the handler group are notified when the claim ends.
    */
-  ofWritten(messages: readonly NewMessage[]): Claim | undefined {
-    if (!this.accepts(messages)) return undefined
+  ofWritten(messages: readonly NewMessage[], areAwaited: boolean): Claim | undefined {
+    if (!this.accepts(messages, areAwaited)) return undefined
     for (const message of messages) this.covered.add(message)
     const ids = messages.map(({ id }) => id)
-    return this.#begin({ ids }, ({ hasDeclined }) => {
-      if (hasDeclined) this.notify()
-    })
+    return this.#begin({ ids }, this.#notifyIfDeclined)
+  }
+
+  /** Whether the job that this signal wakes could be claimed now. Only the SQL function knows the job's version. */
+  acceptsWoken({ jobName, tenantId = '' }: NewSignal): boolean {
+    const request = this.#request
+    const handled = request?.handles?.find(({ name }) => name === jobName)
+    if (request === undefined || handled === undefined) return false
+    const job = { contractName: jobName, contractVersion: handled.versions?.[0] ?? 1, tenantId }
+    return this.#hasRoom(1, true) && matchesFilter(request, job)
+  }
+
+  /** Like {@link GroupClaims.ofWritten}, for the job that the transaction has woken. */
+  ofWoken(): Claim | undefined {
+    return this.#hasRoom(1, true) ? this.#begin({}, this.#notifyIfDeclined) : undefined
+  }
+
+  readonly #notifyIfDeclined = ({ hasDeclined }: ClaimAnswer): void => {
+    if (hasDeclined) this.notify()
   }
 
   /**
@@ -235,16 +256,16 @@ export class GroupClaims {
    * announcement when a poll fills its last slot, but not when a claim does. So claims leave the last slot to a poll.
    * Otherwise the other processes would stay idle while this process is full.
    */
-  #hasRoom(rows: number): boolean {
+  #hasRoom(rows: number, areAwaited = false): boolean {
     const { context, signal } = this.#parts
     const request = this.#request
     return (
       request?.offer !== undefined &&
       rows <= maxRows &&
-      signal.isWatched() &&
+      (areAwaited ? signal.hasNoBacklog() : signal.isWatched()) &&
       context.monotonic() >= Math.max(this.#startsAt, this.#pausedUntil) &&
       !context.lostResponses.hasLoss(request.owner) &&
-      rows + this.#reserved < request.offer.freeSlots()
+      rows + this.#reserved < request.offer.freeSlots(areAwaited)
     )
   }
 
@@ -291,6 +312,7 @@ export class GroupClaims {
     this.#named = undefined
   }
 
+  /** Without `sequences` and `ids`, it claims the job that the transaction has woken. */
   #begin(
     { sequences, ids }: { readonly sequences?: readonly string[]; readonly ids?: readonly string[] },
     onEnd: (answer: ClaimAnswer) => void,
@@ -299,16 +321,18 @@ export class GroupClaims {
     const request = this.#request
     const guard = this.#parts.guard()
     if (request === undefined || guard === undefined) return undefined
-    const count = (sequences ?? ids)?.length ?? 0
+    const named = sequences ?? ids
+    const count = named?.length ?? 1
     const { owner, leaseMs, maxBytes = Infinity } = request
     const call = context.lostResponses.begin(owner)
     const { promise, resolve } = Promise.withResolvers<readonly Row[]>()
     void inFreshContext(() => this.#deliver(request, { count, guard }, promise))
     const bodyBytes = Math.min(maxBodyBytes, Math.floor(maxBytes / count))
     const values = [...filterArguments(request).slice(0, -1), owner, leaseMs, bodyBytes, sequences, ids]
+    const [name, types] = named ? ['claim', argumentTypes] : ['claim_woken', argumentTypes.slice(0, -2)]
     return {
       sql: (bind) =>
-        `${context.axis.fn('claim')}(${argumentTypes.map((type, at) => `${bind(asText(values[at]))}::${type}`).join(', ')})`,
+        `${context.axis.fn(name)}(${types.map((type, at) => `${bind(asText(values[at]))}::${type}`).join(', ')})`,
       end: (outcome) => {
         const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
         if (outcome === 'refused') this.pause(pauseAfterRefusalMs)

@@ -5,7 +5,7 @@
  * A failed claim must not fail the commit. So if a claim fails, the functions in this file commit the rows
  * without it.
  */
-import type { NewMessage } from '@litebus/core/adapter'
+import type { NewMessage, NewSignal } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { endsConnection, sqlStateOf } from '../errors/translate-error.ts'
 import { inlineText, type Row, type Run } from '../sql/statement.ts'
@@ -26,8 +26,10 @@ export interface Claim {
 
 /** The part of `GroupClaims` that a writer uses. */
 interface Claimer {
-  accepts(messages: readonly NewMessage[]): boolean
-  ofWritten(messages: readonly NewMessage[]): Claim | undefined
+  accepts(messages: readonly NewMessage[], areAwaited: boolean): boolean
+  ofWritten(messages: readonly NewMessage[], areAwaited: boolean): Claim | undefined
+  acceptsWoken(signal: NewSignal): boolean
+  ofWoken(): Claim | undefined
   notify(): void
 }
 
@@ -42,6 +44,18 @@ export class WrittenMessages {
    * messages too.
    */
   readonly #groups = new Map<Claimer, readonly NewMessage[] | undefined>()
+  /** The group of the job that a signal of this transaction wakes. */
+  #woken: Claimer | undefined
+  /** Set if the messages are children for which a workflow is about to wait. */
+  areAwaited = false
+
+  /** Returns the group that is going to claim the job of this signal, if any. A transaction claims one such job at most. */
+  addSignal(signal: NewSignal, claimers: ReadonlyMap<string, Claimer>): string | undefined {
+    if (this.#woken !== undefined) return undefined
+    const [group, claimer] = claimers.entries().find(([, one]) => one.acceptsWoken(signal)) ?? []
+    this.#woken = claimer
+    return group
+  }
 
   /**
    * Adds the messages of one statement if all of them can be claimed, and otherwise returns false. `claimers`
@@ -52,7 +66,9 @@ export class WrittenMessages {
     const accepted = groups.flatMap(([claimer, added]) => {
       const earlier = claimer && (this.#groups.has(claimer) ? this.#groups.get(claimer) : [])
       const all = earlier?.concat(added)
-      return all !== undefined && claimer?.accepts(all) === true ? [[claimer, all] as const] : []
+      return all !== undefined && claimer?.accepts(all, this.areAwaited) === true
+        ? [[claimer, all] as const]
+        : []
     })
     if (accepted.length < groups.length) {
       for (const [claimer] of groups)
@@ -68,11 +84,15 @@ export class WrittenMessages {
    * processor no longer has enough free slots. The commit has to follow at once.
    */
   claim(): readonly Claim[] {
-    return [...this.#groups].flatMap(([claimer, messages]) => {
-      const claim = messages && claimer.ofWritten(messages)
+    const claims = [...this.#groups].flatMap(([claimer, messages]) => {
+      const claim = messages && claimer.ofWritten(messages, this.areAwaited)
       if (claim !== undefined) this.#groups.delete(claimer)
       return claim ?? []
     })
+    const woken = this.#woken?.ofWoken()
+    if (woken === undefined) return claims
+    this.#woken = undefined
+    return [...claims, woken]
   }
 
   /**
@@ -83,12 +103,14 @@ export class WrittenMessages {
   end(): void {
     for (const claimer of this.#groups.keys()) claimer.notify()
     this.#groups.clear()
+    this.#woken?.notify()
+    this.#woken = undefined
   }
 }
 
 type Statement = readonly [text: string, values: readonly unknown[]]
 
-/** Runs a `select` of one column in a transaction of its own, with the claims as further columns. */
+/** Runs a `select` in a transaction of its own, with the claims as further columns. */
 export function runWithClaims(
   run: Run,
   claims: readonly Claim[],
@@ -98,11 +120,11 @@ export function runWithClaims(
   const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
   return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
     // Repeats the `select` without the claims, since a claim may have caused the error. The exception is an
-    // error from the SQL functions that write the messages (`inbox_append…`, `outbox_append…`), which is
+    // error from the SQL functions that write (`inbox_append…`, `outbox_append…`, `inbox_signal`), which is
     // rethrown. That error may be a timeout or a cancellation, and a repeat would wait a second time, or run a
     // statement that was meant to be cancelled.
     const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
-    if (where.includes('box_append')) throw error
+    if (/box_(?:append|signal)/u.test(where)) throw error
     return run(text, values)
   })
 }
@@ -141,7 +163,7 @@ async function conclude(
   let failure: 'refused' | 'rolledBack' | 'unknown' = 'unknown'
   try {
     const rows = await sent
-    answers = rows[0]?.slice(1)
+    answers = rows[0]?.slice(-claims.length)
     return rows
   } catch (error) {
     const state = sqlStateOf(error) ?? sqlStateOf((error as Error).cause)

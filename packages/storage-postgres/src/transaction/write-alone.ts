@@ -5,27 +5,38 @@ import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Run } from '../sql/statement.ts'
 import type { GuardedText } from './callers-transaction.ts'
 
+type Statement = readonly [GuardedText, readonly unknown[]]
+
 /**
  * Resolves with the answer of the write. Its first try is one statement without `BEGIN` and `COMMIT`, which writes only if the default
- * isolation level is READ COMMITTED. `mayBeRepeat` tells the answers of a call that may have written nothing.
+ * isolation level is READ COMMITTED. `mayBeRepeat` tells the answers of a call that may have written nothing. `first` gives the first
+ * try a statement of its own, and sends it.
  */
 export function writeAlone(
   database: Database,
   call: Pick<ContendedCall<string>, 'doing' | 'lock'> & {
     readonly mayBeRepeat: (answer: unknown) => boolean
+    readonly first?: { readonly statement: Statement; readonly through: (run: Run) => Run } | undefined
   },
-  [textOf, values]: readonly [GuardedText, readonly unknown[]],
+  statement: Statement,
 ): Promise<string> {
-  const write = async (run: Run, condition: string): Promise<string | undefined> => {
-    const [[answer, standby] = []] = await run(textOf(condition, `, ${standbyColumn}`), values)
+  const write = async (
+    run: Run,
+    condition: string,
+    first?: typeof call.first,
+  ): Promise<string | undefined> => {
+    const [textOf, values] = first?.statement ?? statement
+    const send = first?.through(run) ?? run
+    const [[answer, standby] = []] = await send(textOf(condition, `, ${standbyColumn}`), values)
     if (answer != null && call.mayBeRepeat(answer)) await awaitStandby(run, standby)
     return answer ?? undefined
   }
   const firstTry = (lockTimeoutMs: number): Promise<string | undefined> =>
     write(
-      (...statement) => database.read(call.doing, ...statement),
+      (...sent) => database.read(call.doing, ...sent),
       `current_setting('transaction_isolation') = 'read committed' and ${database.isAwaited}
         and set_config('lock_timeout', '${String(Math.ceil(lockTimeoutMs))}', true) is not null`,
+      call.first,
     )
   return database.contended({ ...call, firstTry }, async (run) => String(await write(run, 'true')))
 }

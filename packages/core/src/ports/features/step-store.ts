@@ -14,11 +14,14 @@ export interface StepStore<TTransaction = unknown> {
    * of a workflow's step, reset the attempts of the message.
    */
   save(lease: Lease, step: StepRecord, transaction?: TTransaction): Promise<SettleResult>
-  /** Runs work and saves the step that it returns, in one transaction. That uses the connections of `group`. */
+  /**
+   * Runs work and saves the step that it returns, in one transaction. That uses the connections of `group`. `sendsChildren` tells
+   * that the workflow is going to wait for the messages of this transaction.
+   */
   saveInTransaction(
     lease: Lease,
     work: (transaction: TTransaction) => Promise<StepRecord>,
-    options: { readonly group: string; readonly signal: AbortSignal },
+    options: { readonly group: string; readonly signal: AbortSignal; readonly sendsChildren?: boolean },
   ): Promise<SettleResult>
   /** Whether the transaction of a failed step is gone, as with its connection. A refused statement does not count. Never rejects. */
   isLost(transaction: TTransaction): Promise<boolean>

@@ -15,6 +15,9 @@ function sought({ sought }: AxisNames): string {
 /** The setting in which a writer names the first id of an append whose rows it is going to claim. */
 export const claimedSetting = 'litebus.claimed'
 
+/** The setting in which a writer names the group whose wake-ups it is going to claim. A colon comes first, since the default group has no name. */
+export const claimedWakeUpsSetting = 'litebus.claimed_wake_ups'
+
 const isUnclaimed = (id: string): string =>
   `current_setting('${claimedSetting}', true) is distinct from ${id}::text`
 

@@ -9,7 +9,7 @@
  * Terms. A wake-up is a row in the table `inbox_wake_up` that names a job. The transaction that sends a
  * signal or ends a child only inserts a wake-up, and notifies the job's group. The group's lease calls then
  * apply it: they check what the job is waiting for, make its row due if it can continue, and delete the
- * wake-up.
+ * wake-up. If the sender's own process can run the job, its commit does the same, and leases the job (`claim_woken`).
  *
  * Invariant. A wake-up commits together with its cause, and while a job is leased or its row is locked,
  * lease calls leave at least one of its wake-ups in place. So an event cannot get lost between a run's last read and the moment at which the run postpones
@@ -25,7 +25,7 @@
  */
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
-import { notifyGroup } from './append-wake.ts'
+import { claimedWakeUpsSetting, notifyGroup } from './append-wake.ts'
 import { leasingSettings } from './function-parts.ts'
 import { withFlag } from './lifetime-parts.ts'
 import { lineSettings } from './line.ts'
@@ -58,6 +58,7 @@ declare
 begin
   if v_group is null then return; end if;
   insert into ${wakeUp} (group_name, id, is_forced) values (v_group, p_id, p_is_forced);
+  if current_setting('${claimedWakeUpsSetting}', true) = ':' || v_group then return; end if;
   perform ${notifyGroup(names, inbox)} from ${sleeper} t
   where t.axis = 'inbox' and t.group_name = v_group and t.expires_at > clock_timestamp() limit 1;
 end $litebus$`

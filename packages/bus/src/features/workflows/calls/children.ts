@@ -220,7 +220,7 @@ async function sendChildren<TTransaction>(
   }
   for (;;) {
     try {
-      return await log.saveAfter(send)
+      return await log.saveAfter(send, { sendsChildren: true })
     } catch (error) {
       if (batch.repeated.length === 0) throw error
       // The transaction was rolled back because some children exist already. Their states are read here, and

@@ -10,6 +10,7 @@ import type { StepAttempts, StepHost } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import type { Call, StepOutcome } from '../engine/call.ts'
 import type { KnownErrors } from '../../error-classes.ts'
+import type { LocalJobs } from '../../local-jobs.ts'
 import type { RunEnd } from '../engine/run-end.ts'
 import type { WorkflowRun } from '../engine/run.ts'
 import type { NewStep, StepLog } from '../log/step-log.ts'
@@ -35,6 +36,7 @@ export interface ChildJobs {
   read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
   /** Resolves with whether this process has ended these jobs within a moment. Undefined if it cannot run them. */
   awaitEnds(contractName: string, ids: readonly string[], signal: AbortSignal): Promise<boolean> | undefined
+  readonly local: Pick<LocalJobs, 'tell' | 'listen'>
   statusOf(
     contract: MessageContract<unknown>,
     record: JobRecord | undefined,

@@ -14,7 +14,7 @@ import {
 } from '@litebus/core'
 import { optionFaults, type JobRecord, type NewSignal, type SignalOutcome } from '@litebus/core/adapter'
 import { definedOptions, idOfSend, isUuid, liteBusNamespace, uuidV5, formsOf } from '@litebus/core/internal'
-import { createMessageWriter, toCaller, cipherOf, isUnfinished } from '@litebus/processing/internal'
+import { commitOf, createMessageWriter, toCaller, cipherOf, isUnfinished } from '@litebus/processing/internal'
 import { pick } from '../../../plan/bus-options.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { isInAnyStore, missingTenant, withoutEmptyTenant } from '../../../send/missing-tenant.ts'
@@ -144,6 +144,12 @@ export function createSignalSender<TTransaction>(
       const hasKey = (one: typeof plan): Promise<boolean> =>
         one.storage.inbox.jobs.hasKey(job.name, keys, withTenant, one === plan ? transaction : undefined)
       if (await isInAnyStore(plan, others, hasKey)) throw missingTenant('job', job.name, withTenant)
+    }
+    if (outcome === 'sent' && address.id !== undefined) {
+      const committed = transaction === undefined ? Promise.resolve() : commitOf(transaction)
+      void committed?.then(() => {
+        jobs.local.tell(address.id, 'signalled')
+      })
     }
     if (outcome !== 'full') return outcome
     const { count, bytes } = (await signal).limits

@@ -229,9 +229,14 @@ export class WorkflowRun {
     if (this.#cancellation.controller.signal.aborted || isOver(this.#phase)) return
     this.#cancellation.at = at
     this.#cancellation.controller.abort()
+    this.poll()
+    this.#scheduleTurn()
+  }
+
+  /** Lets the calls that wait for a signal or for children check the store now. */
+  poll(): void {
     for (const wait of [...this.#waiting])
       if (wait.polls === true && isOpen(this.#phase)) this.#resume(wait, 'poll')
-    this.#scheduleTurn()
   }
 
   /**

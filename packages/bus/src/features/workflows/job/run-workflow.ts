@@ -92,6 +92,10 @@ export function createSteps<TTransaction>(
         ? parts.run.cancel.bind(parts.run)
         : () => executionOf(leased.context).cancellation?.abort()
     const stopWatching = onCancel === 'stop' ? undefined : cancellations.watch(lease.id, cancel)
+    // The store cannot wake a job that is running, as it is while another branch runs a step.
+    const stopListening = parts.jobs.local.listen(lease.id, (hint) => {
+      if (hint === 'signalled') parts.run.poll()
+    })
     const methods = {
       receive: receiveMethod(parts, namedCalls(parts, rules)),
       revision: job.revision,
@@ -103,6 +107,7 @@ export function createSteps<TTransaction>(
       outside.stop()
       parts.limits.close()
       stopWatching?.()
+      stopListening()
       return calls && savePath(leased, job, calls)
     })
   }
