@@ -57,7 +57,6 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
     ...(row.workflow && {
       workflow: {
         // Only packages of one version open a store in memory.
-        needsLifetime: false,
         isCleaningUp: row.place === 'queue' && row.workflow.cancelledAt !== undefined,
       },
     }),

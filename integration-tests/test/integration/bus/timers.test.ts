@@ -374,23 +374,6 @@ describe.each(storageKinds)('in %s', (kind) => {
   })
 })
 
-it('a fired timer cannot be cancelled while an instance runs that would handle it regardless', async () => {
-  await using database = await server.migratedDatabase()
-  const storage = postgresStorage({ connection: database.url })
-  await using bus = await createTestBus({ storage, handlers: [recorder([])] })
-  const fire = async (key: string) => {
-    await bus.schedule(remind, key, { key, afterMs: 0 })
-    await storage.timers.fire((message) => [message], { isCancellable: true })
-  }
-  const id = randomUUID()
-  await fire('before')
-  await storage.instances.announce({ id, groups: ['default'], sources: [], handles: [], sends: [] }, hour)
-  await fire('beside')
-  expect(await bus.cancel(remind, { key: 'before' })).toBe('alreadyStarted')
-  await storage.instances.withdraw(id)
-  expect(await bus.cancel(remind, { key: 'beside' })).toBe('alreadyStarted')
-})
-
 it('the record of a cancelled timer expires only after its message has ended', async () => {
   await using database = await server.migratedDatabase()
   const storage = postgresStorage({ connection: database.url })

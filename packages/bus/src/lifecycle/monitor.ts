@@ -53,7 +53,7 @@ type Tally = Partial<Record<`${Finding['check']} ${Finding['severity']}`, number
 
 interface Survey {
   readonly causes: readonly Stall['cause'][]
-  /** The stalls of the messages of the inbox. Absent in the survey of an instance of version 1.7. */
+  /** The stalls of the messages of the inbox. */
   readonly ofGroups?: readonly { readonly cause: Stall['cause']; readonly group: string }[]
   /** The causes of all other stalls. */
   readonly withoutGroup?: readonly Stall['cause'][]
@@ -193,13 +193,9 @@ export function createMonitor<TTransaction>(
   }
   const observe = (): (() => void)[] => [
     ...stallCauses.map((cause) =>
-      telemetry.observe(
-        stalledInstrument,
-        () => Number(latest.withoutGroup?.includes(cause) ?? latest.causes.includes(cause)),
-        {
-          'litebus.stall.cause': cause,
-        },
-      ),
+      telemetry.observe(stalledInstrument, () => Number(latest.withoutGroup?.includes(cause) === true), {
+        'litebus.stall.cause': cause,
+      }),
     ),
     ...checks.flatMap((check) =>
       (['error', 'warning'] as const).map((severity) =>

@@ -103,12 +103,8 @@ function ownFactsOf({ row, record, seenAt }: SeenMessage): Omit<WorkItem, 'messa
     keyId,
     ...(outcomeKeyId !== undefined && { outcomeKeyId }),
     ...(runMs !== null && { timing: { waitMs: waitMs ?? 0, runMs, attempts } }),
-    // `needsLifetime` keeps a job from buses that predate `WorkflowLifetime`. No such bus can use this storage, so it is false.
     ...(job.workflow && {
-      workflow: {
-        needsLifetime: false,
-        isCleaningUp: isQueued(row) && job.workflow.cancelledAt !== undefined,
-      },
+      workflow: { isCleaningUp: isQueued(row) && job.workflow.cancelledAt !== undefined },
     }),
   }
 }

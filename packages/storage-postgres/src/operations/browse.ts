@@ -28,7 +28,6 @@ import {
 import { isHeld, queuedState } from '../sql/message-state.ts'
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { blockingLetters, rowsOfLane, selectsLanes } from '../schema/current/function-parts.ts'
-import { needsLifetime } from '../schema/current/lifetime-parts.ts'
 import { groupsInLine, lineOrder, place, realTenantOfRow } from '../schema/current/line.ts'
 import { contractPrefix, isOfKind, kindsInQueue, orderInKind } from '../schema/current/queue-kinds.ts'
 import { keyOfMessage, keyOfOutcome } from '../schema/encrypted-sql.ts'
@@ -316,8 +315,7 @@ function behindWorkflowsSql(names: AxisNames): string {
 /** The `workflow` of a message `m` with its queue row `q`, as JSON. */
 function workflowOf({ axis }: AxisNames): string {
   return axis === 'inbox'
-    ? `case when m.step_writer = 'workflow' then json_build_object(
-        'needsLifetime', ${needsLifetime}, 'isCleaningUp', q.lifetime -> 'cancelledAt' is not null)::text end`
+    ? `case when m.step_writer = 'workflow' then json_build_object('isCleaningUp', q.lifetime -> 'cancelledAt' is not null)::text end`
     : 'null::text'
 }
 

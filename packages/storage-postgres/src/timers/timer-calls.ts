@@ -2,7 +2,6 @@
 import type { TimerReceipt } from '@litebus/core'
 import type { NewTimer, TimerCall, TimerKey } from '@litebus/core/adapter'
 import { assertStorable, isUuid } from '@litebus/core/internal'
-import { allWorkers } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
@@ -75,7 +74,7 @@ export function setValues(timer: NewTimer): unknown[] {
 export function triggerSql(names: Names, { isAlone }: { readonly isAlone: boolean }): GuardedText {
   return evaluate(`array_to_string(array(select ${names.fn('timer_trigger')}(c.key, c.contract, c.tenant, c."callId", c."isSerialized",
       ${dueOf('c.at', 'c.after')}, c.id, c.json, decode(c.body, 'base64'),
-      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')}, c."idSeed", c."senderId")
+      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, true, c."idSeed", c."senderId")
     from json_to_recordset($1::text::json) c (key text, contract text, tenant text, "callId" uuid, "isSerialized" boolean, "at" float8,
       "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean, "idSeed" text, "senderId" uuid)), ',', 'scheduled')`)
 }

@@ -191,9 +191,6 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     set,
     setWhenReady: set,
     async trigger(given, transaction) {
-      // A trigger is a request for a unique or debounced job, and normally just inserts a row. But while a
-      // worker of an older version is running, the statement locks the job's timer instead. It may then have to
-      // wait for a transaction of the application, which `writeAlone` allows for.
       const answers = await call(sql.trigger, andThen(given, triggerCall), transaction, (prepared) =>
         writeOwn({ doing }, sql.triggerAlone, prepared),
       )

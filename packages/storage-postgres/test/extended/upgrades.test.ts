@@ -241,9 +241,9 @@ it('upgrades again after the previous release has recorded a restore without row
   expect(await storage.schema.validate()).toEqual(valid)
 })
 
-it('the packages of version 7 refuse the schema, which lacks functions that earlier ones call', async () => {
+it('the packages of version 8 refuse the schema, since only the previous release may work beside this one', async () => {
   await using scope = new AsyncDisposableStack()
   const { pool, storage } = await open(scope)
   await storage.schema.migrate()
-  await expect(migrateToRelease(7, { pool })).rejects.toThrow('found the newer 8')
+  await expect(migrateToRelease(8, { pool })).rejects.toThrow('found the newer 9')
 })

@@ -33,11 +33,10 @@
 import { type HandlerContext, type HandlerResult, type HandlerReturn, type Logger } from '@litebus/core'
 import { errorFields, type RerunCopies } from '@litebus/core/adapter'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
-import type { Feature } from '../../background/feature.ts'
 import { asSender } from '../../send/rerun-sends.ts'
 
 /** The reruns of one store. */
-export interface Reruns<TTransaction> extends Feature<TTransaction> {
+export interface Reruns {
   /**
    * Calls `work`, which runs the handler for the messages in `contexts`. These messages are copies that the
    * rerun `rerunId` has stored. If the operator has listed the contracts that the copies may send, the
@@ -47,7 +46,7 @@ export interface Reruns<TTransaction> extends Feature<TTransaction> {
 }
 
 /** Creates the {@link Reruns}  of a store. */
-export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger): Reruns<TTransaction> {
+export function createReruns(copies: RerunCopies, logger: Logger): Reruns {
   const close = async (scope: RerunScope): Promise<void> => {
     scope.isRunning = false
     if (scope.withheld.size === 0) return
@@ -61,7 +60,7 @@ export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger):
       })
     })
   }
-  const run: Reruns<TTransaction>['run'] = async (rerunId, contexts, work) => {
+  const run: Reruns['run'] = async (rerunId, contexts, work) => {
     const byId = new Map(
       contexts.map((context) => [executionOf(context).lease?.id ?? context.messageId, context]),
     )
@@ -76,5 +75,5 @@ export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger):
       for (const scope of contexts.flatMap((context) => executionOf(context).rerun ?? [])) await close(scope)
     }
   }
-  return { run, describe: () => ({ withholdsSends: true }) }
+  return { run }
 }

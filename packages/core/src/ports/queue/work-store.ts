@@ -76,8 +76,6 @@ export interface WorkItem {
   readonly setAsideChild?: MessageSummary | undefined
   /** Present if it is the job of a workflow. */
   readonly workflow?: {
-    /** Whether only instances with `keepsWorkflowLifetime` lease it. */
-    readonly needsLifetime: boolean
     /** Whether it is unfinished, and its cancellation is stored. */
     readonly isCleaningUp: boolean
   }

@@ -88,18 +88,10 @@ export interface ServiceInstance {
   readonly ignores?: readonly { readonly group: string; readonly name: string; readonly version: number }[]
   /** For each of its jobs: the current version, then those whose results it upcasts. @defaultValue unknown */
   readonly results?: readonly ContractSelector[]
-  /** Whether it skips the messages of timers that were cancelled after they fired. @defaultValue false */
+  /** Always true. Instances of release 2.0 cancel fired timers only while all workers say so. */
   readonly startsTimers?: boolean
-  /** Whether it merges the triggers of unique and debounced timers before they fire. */
+  /** Always true. Instances of release 2.0 store triggers without a lock only while all workers say so. */
   readonly mergesTriggers?: boolean
-  /** Whether its relay gives replayed messages a new deduplication id. @defaultValue false */
-  readonly marksReplays?: boolean
-  /** Whether its relay addresses the events of a replay to one receiver. @defaultValue false */
-  readonly addressesReplays?: boolean
-  /** Whether its handlers obey the `sends` of a rerun. @defaultValue false */
-  readonly withholdsSends?: boolean
-  /** Whether it knows the cancellations, aborts and revisions of workflows. @defaultValue false */
-  readonly keepsWorkflowLifetime?: boolean
   /** How its `send` writes to the inbox, so that `litebus send` can write the same rows. @defaultValue unknown */
   readonly localSends?: {
     readonly encrypts: boolean

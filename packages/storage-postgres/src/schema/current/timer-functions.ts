@@ -4,7 +4,6 @@ import { freeId } from './free-id.ts'
 import { isolationGuard } from './function-parts.ts'
 import { passPayloadFunction, withVersionOf } from './timer-payloads.ts'
 import {
-  allWorkers,
   areAllQueued,
   isTimer,
   isTriggerOfTimer,
@@ -62,7 +61,7 @@ function changeFunction(names: Names): string {
         p_message := replace(v_given_message, v_given_id::text, p_id::text);
       end if;`
   // The times differ if a package of version 3 has fired the timer again, since it leaves firing_id unchanged.
-  const isFiring = `f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true and ${allWorkers(names, 'startsTimers')}`
+  const isFiring = 'f.id = v_old.firing_id and (f.fired_at = v_old.fired_at) is true'
   return `create or replace function ${names.fn('timer_change')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[],
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
@@ -154,7 +153,7 @@ begin
     v_outcome := 'rescheduled';
   elsif p_message is null then
     update ${timerFiring} f set is_cancelled = true, owner = null
-    where f.owner = ${owner} and ${allWorkers(names, 'startsTimers')};
+    where f.owner = ${owner};
     if v_is_waiting then ${withDeleted(names, isTimer)} select count(*) > 0 into v_exists from deleted; end if;
     v_outcome := case when v_is_waiting then 'cancelled' when v_exists then 'alreadyStarted' else 'notFound' end;
     if exists (select from ${timer} t where t.key = v_send_key) or exists (select from ${timer} t where t.trigger_key = v_send_key and ${isTrigger}) then

@@ -59,12 +59,6 @@ export function standsForTimer({ timer }: Names): string {
     or exists (${others} and o.trigger_key = t.trigger_key and ${isTrigger} and o.set_at < t.set_at offset 0)))`
 }
 
-/** True unless a running instance with handlers lacks an ability. */
-export function allWorkers({ instance }: Names, ability: 'startsTimers' | 'mergesTriggers'): string {
-  return `not exists (select from ${instance} i where i.expires_at > clock_timestamp()
-      and json_array_length(i.profile -> 'groups') > 0 and (i.profile ->> '${ability}') is distinct from 'true')`
-}
-
 /** The number of waiting and leased inbox rows among an array of ids. */
 export function countQueued({ inbox }: Names, ids: string): string {
   return `(select count(*) from ${inbox.queue} q where q.seq = any (array(select m.seq from ${inbox.message} m where m.id = any (${ids}))))`

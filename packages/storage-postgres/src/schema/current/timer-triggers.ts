@@ -51,7 +51,7 @@ end $litebus$`
 
 /**
  * Stores a trigger, and answers like `timer_change`. `p_is_alone`: the transaction has no writes of the application.
- * Without `p_all_merge`, an older worker would run each trigger, so the call locks and changes the timer itself.
+ * `p_all_merge` is unused, but release 2.0 passes it.
  */
 function triggerFunction(names: Names): string {
   const { timer, timerCall } = names
@@ -69,10 +69,6 @@ declare
   v_candidate uuid;
   v_derived_id uuid;
 begin
-  if not p_all_merge then
-    return ${names.fn('timer_change')}(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique,
-      p_id_seed => p_id_seed, p_sender_id => p_sender_id);
-  end if;
   select * into v_waiting from ${names.fn('timer_forecast')}(p_key, p_contract, p_tenant, p_is_unique);
   v_outcome := case when found then 'rescheduled' else 'scheduled' end;
   -- Any other job could start before the caller's writes are committed.
