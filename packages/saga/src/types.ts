@@ -81,7 +81,7 @@ export interface SagaStep {
 
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
-  /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. With `restart`, it becomes a dead letter instead. */
+  /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or becomes a dead letter. */
   readonly start: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
@@ -89,7 +89,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
       /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
       readonly restart?: boolean
-      /** Skips a start whose instance has ended, unless `late` takes it. @defaultValue false: it becomes a dead letter */
+      /** Skips a start whose instance has ended or is still running, unless an `on` of the same contract takes it. @defaultValue false: it becomes a dead letter */
       readonly ignoreEnded?: boolean
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
       readonly result?: NoInfer<(state: TState, message: T) => TResult>

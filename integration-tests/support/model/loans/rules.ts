@@ -45,21 +45,16 @@ function* restarts(journal: Journal) {
     if (begins && status === 'ended') yield judgeFate(journal, label, 'start')
 }
 
-/** Any other start runs, becomes a dead letter, or is logged and listed as skipped. */
+/** Any other start runs, or becomes a dead letter. */
 function* starts(journal: Journal) {
   const all = replay(journal).filter(({ action }) => action === 'start')
   for (const { label, status, restarts } of all) {
-    const running = restarts ? 'SAGA_ALREADY_STARTED' : 'nothing'
     if (status !== 'ended' || !restarts)
-      yield judgeFate(journal, label, { missing: 'start', running, ended: 'SAGA_ENDED' }[status])
-  }
-  const skipped = all.filter(({ status, restarts }) => status === 'running' && !restarts)
-  if (skipped.length > 0 && !journal.warnings.some(({ text }) => text.includes('a start was skipped')))
-    yield 'a start was skipped without a warning'
-  for (const [key, { steps }] of journal.loans.instances) {
-    const own = skipped.filter((one) => one.key === key && !isReplacedAfter(journal, key, one.label))
-    if (steps.length < shown && steps.filter((name) => name.includes('skipped')).length !== own.length)
-      yield `${key} does not list its skipped starts`
+      yield judgeFate(
+        journal,
+        label,
+        { missing: 'start', running: 'SAGA_ALREADY_STARTED', ended: 'SAGA_ENDED' }[status],
+      )
   }
 }
 

@@ -1,5 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals'
-import { silentLogger } from '@litebus/core'
+import { describe, expect, it } from '@jest/globals'
 import { createOperations } from '@litebus/operations'
 import { encryption } from '../../../../integration-tests/support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../../integration-tests/support/sagas/journal-saga.ts'
@@ -12,16 +11,19 @@ const opening = { restart: true }
 describe.each(storageKinds)('a recurring key in %s', (kind) => {
   const open = openSaga.bind(undefined, kind)
 
-  it('logs and records a start that it skips', async () => {
-    const warn = jest.fn()
-    await using bus = await open(journalSaga(), { logger: { ...silentLogger, warn } })
+  it('keeps a second start of a running instance as a dead letter', async () => {
+    await using bus = await open(journalSaga())
+    await bus.begin()
+    await bus.begin({ text: 'again' })
+    await bus.note('next')
+    expect([await bus.state(), await bus.codes()]).toEqual([['start', 'next'], ['SAGA_ALREADY_STARTED']])
+  })
+
+  it('records a start that ignoreEnded lets it skip', async () => {
+    await using bus = await open(journalSaga({ opening: { ignoreEnded: true } }))
     await bus.begin()
     const { id: messageId } = await bus.begin({ text: 'again' })
     expect([await bus.state(), await bus.codes()]).toEqual([['start'], []])
-    expect(warn).toHaveBeenCalledWith(
-      expect.stringContaining('start was skipped'),
-      expect.objectContaining({ messageId }),
-    )
     const instance = await createOperations({ storage: bus.storage }).saga({
       saga: 'journal',
       key: id,
