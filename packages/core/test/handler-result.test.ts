@@ -4,9 +4,9 @@ import { failureOfResult } from '../src/api/handlers/handler-result.ts'
 import { storeLimits } from '../src/api/messages/storable.ts'
 
 it('a result from JavaScript without a code has the code UNKNOWN', () => {
-  expect(retry(undefined as never)).toEqual({ kind: 'retry', code: 'UNKNOWN' })
-  expect(retry({ afterMs: 5 } as never)).toEqual({ kind: 'retry', code: 'UNKNOWN', afterMs: 5 })
-  expect(reject(undefined as never)).toEqual({ kind: 'reject', code: 'UNKNOWN' })
+  expect(retry(undefined as never)).toMatchObject({ kind: 'retry', code: 'UNKNOWN' })
+  expect(retry({ afterMs: 5 } as never)).toMatchObject({ kind: 'retry', code: 'UNKNOWN', afterMs: 5 })
+  expect(reject(undefined as never)).toMatchObject({ kind: 'reject', code: 'UNKNOWN' })
 })
 
 describe('failureOfResult', () => {

@@ -84,6 +84,21 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     expect([(await job.status()).state, service.notes]).toEqual([state, ['refund succeeded']])
   })
 
+  it('takes a value with the fields of retry() or reject() for a value', async () => {
+    const [fraud, later] = [
+      { kind: 'reject', code: 'FRAUD' },
+      { kind: 'retry', code: 'TOMORROW' },
+    ]
+    await using service = await open(
+      kind,
+      workflow(async ({ step }) => ({
+        ...(await step('decide', () => fraud)),
+        next: await step('plan', () => later),
+      })),
+    )
+    expect(await (await service.start(0)).status()).toEqual(succeeded({ ...fraud, next: later }))
+  })
+
   it('keeps its finished steps after a correction', async () => {
     await using service = await open(
       kind,

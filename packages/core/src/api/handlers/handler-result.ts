@@ -64,10 +64,25 @@ export interface RejectResult {
   readonly reason?: string
 }
 
+/** It is enumerable, so that a copy of a result keeps it. */
+const brand = Symbol.for('litebus.handlerResult')
+
+function branded<T extends RetryResult | RejectResult>(result: T): T {
+  return Object.assign(result, { [brand]: true })
+}
+
+/**
+ * Whether a job, step or saga has returned `retry`, `postpone` or `reject` instead of a value. The application's own value may
+ * have the same fields, such as `{ kind: 'reject', code: 'FRAUD' }`.
+ */
+export function isRetryOrReject(returned: unknown): returned is RetryResult | RejectResult {
+  return typeof returned === 'object' && returned !== null && Object.hasOwn(returned, brand)
+}
+
 /** Asks for another attempt, after `afterMs` or after the backoff. */
 export function retry(options: { readonly code: string; readonly afterMs?: number }): RetryResult
 export function retry({ code = '', afterMs }: Partial<RetryResult> = {}): RetryResult {
-  return { kind: 'retry', code: failureCode(code), ...(afterMs === undefined ? {} : { afterMs }) }
+  return branded({ kind: 'retry', code: failureCode(code), ...(afterMs === undefined ? {} : { afterMs }) })
 }
 
 /**
@@ -86,14 +101,14 @@ export function postpone({
   readonly holdGroup?: boolean
   readonly holdKey?: boolean
 }): RetryResult {
-  return {
+  return branded({
     kind: 'retry',
     code: 'POSTPONED',
     afterMs,
     isPostponed: true,
     ...(holdGroup === true && { holdGroup }),
     ...(holdKey === true && { holdKey }),
-  }
+  })
 }
 
 /** Whether a handler returned `postpone`. */
@@ -107,7 +122,7 @@ export function isPostponed(result: HandlerResult): boolean {
  */
 export function reject(options: { readonly code: string; readonly reason?: string }): RejectResult
 export function reject({ code = '', reason }: Partial<RejectResult> = {}): RejectResult {
-  return { kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) }
+  return branded({ kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) })
 }
 
 /** The text that is stored with the failure of a handler result. */
