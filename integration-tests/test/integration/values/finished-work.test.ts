@@ -216,6 +216,21 @@ describe.each(storageKinds)('a result that its schema refuses in %s', (kind) => 
     expect([await after.jobOf(order, id).status(), effects]).toEqual([succeeded({ id: 7 }), ['charge']])
   })
 
+  it('does not fail a parent that never reads it', async () => {
+    const order = defineJob<null, string>({ name: 'order', version: 1 })
+    await using data = await testStorage(kind)
+    const handlers = [
+      defineHandler({ contract: strict, handle: () => ({ id: 7 }) }),
+      defineWorkflow({
+        contract: order,
+        handle: async (_, { run }) => (await run('charge', strict, null)).state,
+      }),
+    ]
+    await using bus = await createTestBus({ storage: data.open(), logger: logging().logger, handlers })
+    const { id } = await bus.deliver(order, null)
+    expect(await bus.jobOf(order, id).status()).toEqual(succeeded('succeeded'))
+  })
+
   it('rolls a transactional handler back', async () => {
     const handler = defineTransactionalHandler({
       contract: strict,

@@ -378,7 +378,7 @@ async function readEnds<TTransaction>(
 
 /** Decodes the outcomes of a step's children, all of which have ended. */
 async function outcomesOf<TTransaction>(
-  { needsVersion }: Parts<TTransaction>,
+  { needsVersion, run }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
   ends: ChildEnds['ends'],
@@ -389,13 +389,20 @@ async function outcomesOf<TTransaction>(
     if (hasResult(end)) {
       const { version = contract.version } = end
       if (version > contract.version) throw needsVersion(contract.name, version)
-      // The child has done its work, so the parent must not catch this and compensate.
-      const result = await resultOf(contract, end).catch((error: unknown) => {
-        throw isLiteBusError(error, 'PAYLOAD_INVALID')
-          ? RunEnd.rejected('RESULT_INVALID', error.message)
-          : error
-      })
-      outcomes.push({ id, state: 'succeeded', result })
+      try {
+        outcomes.push({ id, state: 'succeeded', result: await resultOf(contract, end) })
+      } catch (error) {
+        if (!isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+        // The child has done its work, so only a parent that needs the result fails. It must not catch this and compensate.
+        outcomes.push({
+          id,
+          state: 'succeeded',
+          get result(): never {
+            run.refuse(() => RunEnd.rejected('RESULT_INVALID', error.message))
+            throw error
+          },
+        })
+      }
     } else {
       const outcome = { id, ...end }
       Reflect.deleteProperty(outcome, 'errorIdentity')
