@@ -8,6 +8,7 @@ import {
   StoreUnavailableError,
   type MessageHandler,
 } from '@litebus/core'
+import { createInbox } from '@litebus/inbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { createBus } from '../src/index.ts'
@@ -90,6 +91,11 @@ describe('a bus', () => {
     expect(() => createBus(options)).toThrow(
       'which has been removed: delete it, since values keep their types',
     )
+  })
+
+  it('says what replaces a wiring option', () => {
+    const options = { store: memoryStorage().inbox, contracts: [orderPlaced], groupsOf: () => [] }
+    expect(() => createInbox(options)).toThrow('groupsOf, which has been removed: use createBus with groups')
   })
 
   it('sends and receives bodies as large as maxMessageBytes allows', async () => {
