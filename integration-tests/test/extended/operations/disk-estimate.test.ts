@@ -5,10 +5,9 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
 import { readPage } from '../../../support/readmes/pages.ts'
-import { postgres } from '../../../support/services/index.ts'
+import { startPostgresNode } from '../../../support/services/index.ts'
 import { databaseClock } from '../../../support/services/postgres/database-clock.ts'
 
-const server = await postgres()
 const dayMs = 86_400_000
 const perDay = 250
 const body = 'x'.repeat(300)
@@ -28,7 +27,8 @@ it.each([
   'the formula for disk space covers the tables of %s once retention has levelled off',
   async (_, copies) => {
     await using scope = new AsyncDisposableStack()
-    const { url } = scope.use(await server.createDatabase())
+    // An open transaction in any database of a shared server would keep dead rows from being removed.
+    const { url } = scope.use(await startPostgresNode())
     const clock = scope.use(await databaseClock(url))
     const admin = scope.adopt(new pg.Pool({ connectionString: url, max: 1 }), (pool) => pool.end())
     const isEvent = copies === 2
