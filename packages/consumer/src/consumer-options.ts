@@ -59,7 +59,7 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly dedup?: ConsumerDedupOptions<TTransaction>
   /**
    * How failures are handled. A profile that conflicts with itself or with the transport is rejected.
-   * @defaultValue no retry, except for ten attempts in the process during an outage
+   * @defaultValue no retry
    */
   readonly retry?: RetryProfile
   /** Which headers dead-letter copies keep. @defaultValue all except those that may contain credentials */

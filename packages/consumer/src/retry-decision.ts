@@ -25,14 +25,10 @@ export interface RetryInput {
   readonly capabilities: Pick<TransportCapabilities, 'orderedStream' | 'delayedDelivery'>
 }
 
-/**
- * The profile for a failure that is an outage. Without a mode, the attempts hold up the whole source, and the application has not chosen
- * that. So there are no slow ones, but enough that an outage does not move the source to its dead letters within seconds.
- */
+/** The profile for a failure that is an outage. */
 export function profileInOutage(written: RetryProfile, resolved: ResolvedRetryProfile): ResolvedRetryProfile {
-  if (written.maxAttempts != null || written.mode === 'none') return resolved
-  return resolved.mode === 'none'
-    ? { ...resolved, mode: 'inline', maxAttempts: defaultAttempts.usual }
+  return written.maxAttempts != null || resolved.mode === 'none'
+    ? resolved
     : { ...resolved, maxAttempts: defaultAttempts.inOutage }
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineHandler, type RetryProfile } from '@litebus/core'
+import type { ConsumerOptions } from '../src/index.ts'
 import { bench, orderPlaced } from './arrange.ts'
 
 const hour = 3_600_000
@@ -43,7 +44,7 @@ describe.each<RetryProfile>([
 })
 
 it.each<[RetryProfile, number, number]>([
-  [{}, 503, 10],
+  [{}, 503, 1],
   [{}, 500, 1],
   [{ mode: 'none' }, 503, 1],
   [{ maxAttempts: 1 }, 503, 1],
@@ -60,6 +61,55 @@ it.each<[RetryProfile, number, number]>([
     expect([seen.length, waiting('orders.dead').length, subject.counts().acked]).toEqual([attempts + 1, 1, 1])
   },
 )
+
+describe('a consumer whose messages all become dead letters in an outage', () => {
+  async function arrange(options: Partial<ConsumerOptions> = {}, status = 503) {
+    const world = bench()
+    const dependency = { isDown: true }
+    const subject = world.consumer(() => (dependency.isDown ? failWith(status) : undefined), options)
+    world.order(...Array.from({ length: 50 }, (_, index) => String(index)))
+    await subject.start()
+    await world.clock.advance(8000)
+    return { ...world, dependency, subject, [Symbol.asyncDispose]: () => subject[Symbol.asyncDispose]() }
+  }
+
+  it.each<[RetryProfile, number, number]>([
+    [{}, 1, 1],
+    [{}, 4, 1],
+    [{ mode: 'none' }, 1, 1],
+    [{ mode: 'inline', maxAttempts: 3, backoff: { initialDelayMs: 10 } }, 1, 3],
+  ])(
+    'slows down until a success, with %j and a concurrency of %i',
+    async (profile, concurrency, attempts) => {
+      await using world = await arrange({ retry: { ...profile, ...dead }, concurrency })
+      const lost = world.waiting('orders.dead').length
+      expect(lost).toBeLessThanOrEqual(10 + concurrency)
+      expect(world.seen).toHaveLength(lost * attempts)
+      world.dependency.isDown = false
+      await world.clock.advance(8000)
+      expect([world.subject.counts().acked, world.waiting('orders.dead').length]).toEqual([50 - lost, lost])
+      expect(world.logged.filter(({ message }) => message.includes('slows down'))).toHaveLength(1)
+    },
+  )
+
+  it('keeps its pace for other failures', async () => {
+    await using world = await arrange({}, 500)
+    expect(world.waiting('orders.dead')).toHaveLength(50)
+  })
+
+  it('stops at once, and returns the messages that have not run', async () => {
+    await using world = await arrange()
+    await world.subject.stop()
+    expect([world.seen.length, world.waiting('orders').length]).toEqual([8, 42])
+  })
+
+  it('lets no delivery wait beyond the hold limit', async () => {
+    await using world = await arrange({ holdLimitMs: 2000 })
+    const before = world.seen.length
+    await world.clock.advance(2000)
+    expect(world.seen.length).toBeGreaterThan(before)
+  })
+})
 
 it('a consumer does not retry the final errors of its handler, even if they look like an outage', async () => {
   const { clock, consumer, order, waiting } = bench()

@@ -11,7 +11,7 @@ export type RetryMode =
 
 /** How failures at one destination are handled. */
 export interface RetryProfile {
-  /** Where a retry happens. @defaultValue 'none', except that an outage gets ten attempts inline unless you set `maxAttempts` */
+  /** Where a retry happens. @defaultValue 'none' */
   readonly mode?: RetryMode
   /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`; otherwise 10, or 30 while the latest failure is an outage */
   readonly maxAttempts?: number
