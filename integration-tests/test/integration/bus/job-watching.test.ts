@@ -45,6 +45,12 @@ describe('watch and reportOutput', () => {
   it.each([
     ['contains itself', circular, 'no form in JSON'],
     ['is a function', () => undefined, 'no form in JSON'],
+    ['is a Map', new Map([['ok', 3]]), 'no form in JSON'],
+    ['has a Set', [new Set(['a'])], 'no form in JSON'],
+    ['has an error', { error: new Error('bad') }, 'no form in JSON'],
+    ['is a Float32Array', Float32Array.of(0.25), 'no form in JSON'],
+    ['is an Int32Array', Int32Array.of(65), 'no form in JSON'],
+    ['is an image', Buffer.from('89504e470d0a1a0aff', 'hex'), 'not UTF-8'],
     ['is too large', 'x'.repeat(4 * 2 ** 20), 'more than 4194304 bytes'],
   ])('skip a value that %s, and tell the reader of the gap', async (_, value, reason) => {
     const { values, warnings } = await outputsOf(({ reportOutput }) => {
@@ -71,9 +77,11 @@ describe('watch and reportOutput', () => {
       reportOutput(Uint8Array.from(bytes.subarray(4)).buffer)
       reportOutput({ id: 2n ** 63n, at: new Date(0), ratio: NaN })
       reportOutput(bytes.subarray(3, 4))
+      reportOutput(Buffer.from('next'))
+      reportOutput(bytes.subarray(3, 4))
     })
     const row = { id: '9223372036854775808', at: '1970-01-01T00:00:00.000Z', ratio: null }
-    expect(values).toEqual(['19 ', '€', row, '\uFFFD'])
+    expect(values).toEqual(['19 ', '€', row, 'gap', 'next', 'gap'])
   })
 
   it('refuse a message that is no job, a malformed position and a transaction', async () => {
