@@ -5,6 +5,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, serveJobEvents, type Job, type JobEvent } from '@litebus/bus'
 import { defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
+import { z } from 'zod'
 
 const write = defineJob<null, bigint>({ name: 'write', version: 1 })
 type Watchable = Pick<Job<unknown>, 'watch'>
@@ -139,4 +140,17 @@ it('a quiet job gets a comment every 15 seconds', async () => {
     await jest.advanceTimersByTimeAsync(15_000)
     expect(Buffer.from((await reading).value ?? '').toString()).toBe(':\n\n')
   }
+})
+
+it('a job with an invalid result is served without a result', async () => {
+  const sum = defineJob({ name: 'sum', version: 1, result: z.object({ total: z.number() }) })
+  const handlers = [defineHandler({ contract: sum, handle: () => ({ total: '12' }) as never })]
+  await using bus = createBus({ storage: memoryStorage(), handlers, logger: silentLogger })
+  await bus.start()
+  const job = bus.jobOf(sum, (await bus.send(sum, 0)).id)
+  expect(eventsIn(await serveJobEvents(job, new Request('http://app/')).text()).at(-1)).toEqual({
+    id: '0',
+    type: 'status',
+    status: { state: 'succeeded', hasInvalidResult: true },
+  })
 })
