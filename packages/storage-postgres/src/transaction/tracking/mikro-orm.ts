@@ -1,10 +1,10 @@
 /* In MikroORM, the context of a savepoint does not learn that its work has ended. That of a whole transaction does. */
 import { has, type Handle } from '../foreign-handles.ts'
-import { before, once, untracked, wrapBegin, wrapResult, type Method } from '../hooks.ts'
+import { before, once, untracked, wrap, wrapBegin, wrapResult, type Method } from '../hooks.ts'
 import { hasContextEnded } from '../query-builders.ts'
 import { setScope } from '../scope.ts'
 import { TrackedScope, trackedScopeOf } from '../tracked-scope.ts'
-import { beginScope } from './kysely.ts'
+import { beginScope, trackKysely } from './kysely.ts'
 
 /** The connection of the `orm` or an `em`. All forks of the `em` begin their transactions through it. */
 export function connectionOfMikroOrm(given: object): Handle | undefined {
@@ -17,6 +17,17 @@ export function connectionOfMikroOrm(given: object): Handle | undefined {
 /** Tracks a connection, or all connections of the class that has this prototype. */
 export function trackMikroOrm(connection: object): void {
   once(connection, (target) => {
+    // From version 7 on, `em.getKysely()` returns this client, and an `em` can adopt its transactions.
+    wrap(
+      target,
+      'getClient',
+      (getClient) =>
+        function (...values) {
+          const client = getClient.apply(this, values) as object
+          once(client, trackKysely)
+          return client
+        },
+    )
     wrapResult(target, 'begin', (context, [options]) => {
       if (typeof context === 'function') trackKnexContext(context, outerOf(options))
       else if (outerOf(options) === undefined) beginScope(context)
