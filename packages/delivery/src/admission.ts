@@ -33,8 +33,13 @@ export function isUnreadableEnvelope(error: unknown): boolean {
   return isLiteBusError(error) && error.deliveryFault?.part === 'envelope'
 }
 
-/** Logs that headers were omitted. Only their count is logged, since names and values are untrusted. */
-export type TellOmitted = (metadata: Pick<WireMetadata, 'omittedHeaders'>, messageId?: string) => void
+/** Logs that headers were omitted. Names and values are untrusted, so only a few names of inexact headers are logged. */
+export type TellOmitted = (
+  metadata: Pick<WireMetadata, 'omittedHeaders' | 'inexactHeaders'>,
+  messageId?: string,
+) => void
+
+const mostNamed = 5
 
 /** Creates the rate-limited warning about omitted headers. */
 export function tellOmittedHeaders(options: {
@@ -43,13 +48,14 @@ export function tellOmittedHeaders(options: {
   readonly lines: BoundedLines
 }): TellOmitted {
   const { source, logger, lines } = options
-  return ({ omittedHeaders: headers = 0 }, messageId) => {
+  return ({ omittedHeaders: headers = 0, inexactHeaders }, messageId) => {
     if (headers === 0) return
     lines.tell('omitted headers', (count) => {
-      logger.warn('headers were omitted: too many, too long, or not text', {
+      logger.warn('headers were omitted: too many, too long, not text, or numbers that may be rounded', {
         source,
         messageId,
         headers,
+        ...(inexactHeaders && { inexact: inexactHeaders.slice(0, mostNamed).join(', ') }),
         count,
       })
     })

@@ -13,7 +13,8 @@ export function readDelivery(
   kind: AmqpQueue['kind'],
 ): DeliveryFacts & WithDeliveryFields {
   const { properties, fields } = message
-  const headers = readHeaders(message)
+  const inexactHeaders: string[] = []
+  const headers = readHeaders(message, inexactHeaders)
   const messageId = textOf(properties.messageId)
   const contentType = textOf(properties.contentType)
   const timestamp = readTimestamp(properties.timestamp)
@@ -28,6 +29,7 @@ export function readDelivery(
       destination: source,
       body: message.content,
       headers,
+      ...(inexactHeaders.length === 0 ? {} : { inexactHeaders }),
       ...(messageId === undefined ? {} : { messageId }),
       ...(contentType === undefined ? {} : { contentType }),
       ...(timestamp === undefined ? {} : { timestamp }),

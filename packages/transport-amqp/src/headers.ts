@@ -71,28 +71,42 @@ export function isShortString(text: unknown): boolean {
 /** Deepest nesting of tables and lists that is read; what is deeper becomes null. */
 const maxDepth = 16
 
-/** Reads any publisher's header table, converting every AMQP type to a header value. Never throws. */
-export function readHeaders(message: AmqpDriverMessage): Readonly<Record<string, HeaderValue>> {
+/**
+ * Reads any publisher's header table, converting every AMQP type to a header value. Never throws.
+ *
+ * @param omitted - Receives the names of the headers whose exact values are unknown.
+ */
+export function readHeaders(
+  message: AmqpDriverMessage,
+  omitted?: string[],
+): Readonly<Record<string, HeaderValue>> {
   // A copy is several times cheaper than a new table, and most values are text, which stays as it is.
   const table: Record<string, unknown> = { ...message.properties.headers }
   for (const name of Object.keys(table)) {
     const value = table[name]
     if (typeof value === 'string') continue
-    if (mayBeRounded(value)) Reflect.deleteProperty(table, name)
-    else table[name] = readValue(value, 1)
+    const read = readValue(value, 1)
+    table[name] = read
+    if (!mayBeRounded(read)) continue
+    Reflect.deleteProperty(table, name)
+    omitted?.push(name)
   }
   return table as Record<string, HeaderValue>
 }
 
-/** amqplib decodes a 64-bit integer as a number, and does not keep its bytes. Beyond 2⁵³, that number may be another id. */
+/**
+ * amqplib decodes a 64-bit integer as a number, and keeps neither its bytes nor its type. From 2⁵³ to 2⁶³, that number may be another id,
+ * and cannot be told from an exact double.
+ */
 function mayBeRounded(value: unknown): boolean {
+  if (typeof value === 'object' && value !== null)
+    return !(value instanceof Uint8Array) && Object.values(value).some(mayBeRounded)
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
 }
 
 function readValue(value: unknown, depth: number): HeaderValue {
   switch (typeof value) {
     case 'number':
-      return mayBeRounded(value) ? null : value
     case 'string':
     case 'bigint':
     case 'boolean':

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { readHeaders } from '../src/headers.ts'
+import { readDelivery } from '../src/delivery-facts.ts'
 import { writeTable } from '../src/typed-headers.ts'
 
 it.each([
@@ -14,9 +14,7 @@ it.each([
 it('omits an integer that the client may have rounded, and keeps the other numbers', () => {
   const rounded = Number(9_007_199_254_740_993n)
   const headers = { id: rounded, nested: [-rounded, 1], safe: Number.MAX_SAFE_INTEGER, float: 1e30 }
-  expect(readHeaders({ properties: { headers } } as never)).toStrictEqual({
-    nested: [null, 1],
-    safe: Number.MAX_SAFE_INTEGER,
-    float: 1e30,
-  })
+  const { message } = readDelivery({ properties: { headers }, fields: {} } as never, 'orders', 'classic')
+  expect(message.headers).toStrictEqual({ safe: Number.MAX_SAFE_INTEGER, float: 1e30 })
+  expect(message.inexactHeaders).toEqual(['id', 'nested'])
 })

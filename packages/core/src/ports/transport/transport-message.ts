@@ -58,6 +58,8 @@ export interface InboundMessage {
   readonly body: Uint8Array
   /** All headers of the broker message. */
   readonly headers: Headers
+  /** Names that `headers` lacks, because the client of the broker may have rounded their values. */
+  readonly inexactHeaders?: readonly string[]
   /** MIME type of the body. */
   readonly contentType?: string
   /** Ordering key, group or session as the broker knows it. */

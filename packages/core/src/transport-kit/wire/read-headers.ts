@@ -52,8 +52,10 @@ export interface WireMetadata {
   readonly trace?: TraceContext
   /** Headers of the application, as text, as far as the bounds of headers allow. */
   readonly headers: Readonly<Record<string, string>>
-  /** Number of headers omitted because they exceed a bound or are not text; absent if there are none. */
+  /** Number of headers omitted because they exceed a bound, are not text or are inexact; absent if there are none. */
   readonly omittedHeaders?: number
+  /** The names of those that are inexact. */
+  readonly inexactHeaders?: readonly string[]
 }
 
 /** How headers are read. */
@@ -115,7 +117,9 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   // An unreadable due time makes the message due immediately rather than never. Count it as omitted, so that it is
   // logged.
   const isUnread = visibility === 'unreadable'
-  const omitted = application.omitted + (isUnread ? 1 : 0)
+  const { inexactHeaders = [] } = message
+  const omitted = application.omitted + (isUnread ? 1 : 0) + inexactHeaders.length
+  if (inexactHeaders.length > 0) metadata.inexactHeaders = inexactHeaders
   if (omitted > 0) metadata.omittedHeaders = omitted
   if (messageId !== undefined) metadata.messageId = messageId
   if (correlationId !== undefined) metadata.correlationId = correlationId
@@ -128,6 +132,15 @@ function read(message: InboundMessage, options: ReadHeadersOptions): WireMetadat
   if (trace !== undefined) metadata.trace = trace
   if (!options.trustApplicationHeaders) return metadata
   // An unreadable tenant must throw instead of falling back to the unscoped partition.
+  if (inexactHeaders.some((name) => name.toLowerCase() === wireHeaders.tenantId)) {
+    const expected = 'text'
+    throw new InboxIngressError(
+      `expected ${expected} in header ${wireHeaders.tenantId}, found a number that may be rounded`,
+      {
+        deliveryFault: { part: 'headers', header: wireHeaders.tenantId, expected },
+      },
+    )
+  }
   const tenantId = readText(headers, wireHeaders.tenantId)
   const idempotencyKey = id(wireHeaders.idempotencyKey)
   if (tenantId !== undefined) metadata.tenantId = tenantId
