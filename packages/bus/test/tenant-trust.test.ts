@@ -44,3 +44,10 @@ it('drops the tenant of a named source on request, but not that of its own subsc
   await world.deliver('7', ofAcme)
   expect(world.tenants).toEqual(['globex', undefined])
 })
+
+it('does not ask an instance that only sends', () => {
+  const { storage, broker } = fixture()
+  const handlers = [defineHandler({ contract: invoice, handle: () => undefined })]
+  const transport = memoryTransport({ broker })
+  expect(() => createBus({ storage, transport, source: 'billing', handlers, sendOnly: true })).not.toThrow()
+})
