@@ -10,7 +10,6 @@ import { nameOfEntry } from './action-name.ts'
 import { alarmList, type AlarmEntry } from './alarms.ts'
 import { readRequest } from './arguments.ts'
 import { limitList, type LimitEntry } from './limits.ts'
-import type { Operations } from './operations-type.ts'
 import { matches, type AuditCriteria } from './selection/criteria.ts'
 
 /** The records of a redrive have no field for its filter, so that follows their reason. */
@@ -23,16 +22,8 @@ export function withSelection<T extends { readonly approval: Approval }>(
   { request }: RedrivePlan,
   selection: object = {},
 ): T {
-  const {
-    groups: cause,
-    handlerGroups: group,
-    contracts: contract,
-    tenants: tenant,
-    orderingKeys: orderingKey,
-    errors: error,
-    from,
-    before,
-  } = request
+  const { groups: cause, handlerGroups: group, contracts: contract, tenants: tenant } = request
+  const { orderingKeys: orderingKey, errors: error, from, before } = request
   const subject = subjectOf({
     cause,
     group,
@@ -59,39 +50,24 @@ export function splitReason(stored: string): Pick<AuditEntry, 'reason' | 'subjec
     : { reason: stored.slice(0, at), subject: stored.slice(at + selectionMark.length) }
 }
 
-type Audited = AuditEntry | ReplayEntry | ActionRecord
+/** An entry of any kind. */
+type Audited = AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry
 
-/** Creates the lists of the audit. */
-export function createAudit(context: Context): Pick<Operations, 'audit' | 'auditLog' | 'auditTrail'> {
-  const { work } = context
-  const audited: readonly List<Audited>[] = [...auditLists(context), replayList(context)]
-  const batches: List<ActionRecord> = (range) => work.actions(undefined, range)
-  const actions: List<ActionRecord> = (range) => work.wholeActions(range)
-  return {
-    audit: async (page = {}) =>
-      readPage(auditLists(context), readRequest('page', page), ({ at }) => -at.getTime()),
-    auditLog: (page) => readAudit([...audited, batches], page),
-    auditTrail: (page) =>
-      readAudit<Audited | LimitEntry | AlarmEntry>(
-        [...audited, actions, limitList(context), alarmList(context)],
-        page,
-      ),
-  }
-}
-
-async function readAudit<T extends { readonly at: Date; readonly action: string; readonly actor: string }>(
-  lists: readonly List<T>[],
+/** Reads a page of the audit. */
+export async function readAudit(
+  context: Context,
   page: PageRequest & AuditCriteria = {},
-): Promise<Page<T>> {
+): Promise<Page<Audited>> {
   const request = readRequest('audit', page)
-  return readPage(
-    lists,
+  const actions: List<ActionRecord> = (range) => context.work.wholeActions(range)
+  return readPage<Audited>(
+    [...auditLists(context), replayList(context), actions, limitList(context), alarmList(context)],
     request,
     ({ at }) => -at.getTime(),
-    ({ at, actor, ...entry }) =>
-      [undefined, nameOfEntry(entry)].includes(request.action) &&
-      actor === (request.actor ?? actor) &&
-      matches(request, { at }),
+    (entry) =>
+      nameOfEntry(entry) === (request.action ?? nameOfEntry(entry)) &&
+      entry.actor === (request.actor ?? entry.actor) &&
+      matches(request, { at: entry.at }),
   )
 }
 

@@ -3,6 +3,7 @@ import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
 import { portionsOf, stepWaitOf, type Family } from '@litebus/processing/internal'
 import { askFamilies } from './families/family.ts'
 import { ifDenied } from './families/denial.ts'
+import { itemsOf } from './inbox-reads.ts'
 import { note, noteOnCount, noteOnIds, type Note } from './notes/note.ts'
 import type { Context } from './options.ts'
 import { filtersOf, type ChangeFilters } from './selection/select-messages.ts'
@@ -65,22 +66,21 @@ export async function noteOnEarlyStarts(
     ifDenied(context, undefined),
   )
   for (const { ids, withBackoff } of found ?? [])
-    for (const some of portionsOf(ids))
-      for (const { item } of await context.work.browse('inbox', { ids: some }, { limit: some.length })) {
-        const { id, state, step } = item.message
-        if (stepWaitOf(item.message) === undefined) continue
-        // A job that has had a failed attempt keeps this state while it waits, so it was counted above.
-        if (state === 'retryScheduled') backoffs -= 1
-        if (step?.activity === 'retry' || withBackoff.has(id)) backoffs += 1
-        else waiting += 1
-        if (step?.activity !== 'retry' && withBackoff.has(id)) besideWaits.push(id)
-      }
+    for (const item of await itemsOf(context, 'inbox', ids)) {
+      const { id, state, step } = item.message
+      if (stepWaitOf(item.message) === undefined) continue
+      // A job that has had a failed attempt keeps this state while it waits, so it was counted above.
+      if (state === 'retryScheduled') backoffs -= 1
+      if (step?.activity === 'retry' || withBackoff.has(id)) backoffs += 1
+      else waiting += 1
+      if (step?.activity !== 'retry' && withBackoff.has(id)) besideWaits.push(id)
+    }
   const isComplete = found?.every(({ ids }) => ids.length < maxJobs) === true
   // Messages may become due between the counts.
-  const delayed = Math.max(0, count - backoffs - waiting)
+  const delayed = count - backoffs - waiting
   return [
-    { code: 'delaysEnd', count: delayed },
-    { code: 'backoffsEnd', count: Math.max(0, backoffs) },
+    ...noteOnCount('delaysEnd', delayed),
+    ...noteOnCount('backoffsEnd', backoffs),
     ...noteOnIds('retriesBesideWait', besideWaits),
     ...noteOnCount('waitsGoOn', waiting),
     ...(isComplete ? [] : [note('waitsUncounted')]),

@@ -26,7 +26,13 @@ function readerOf(reader: DeadLetterReader): DeadLetterReader {
 /** The number of matches would reveal a text letter by letter. */
 function checked(search: DeadLetterSearch): DeadLetterSearch {
   if (search.errors === undefined) return search
-  throw new InvalidOperationError(
-    'expected the permission for payloads to search error texts, found hideErrorTexts: select by cause instead',
+  throw lacksPayloads('search error texts', 'select by cause')
+}
+
+/** The error for a caller who may not read payloads. */
+export function lacksPayloads(purpose: string, alternative?: string): InvalidOperationError {
+  const remedy = alternative === undefined ? '' : `: ${alternative} instead`
+  return new InvalidOperationError(
+    `expected the permission for payloads to ${purpose}, found hideErrorTexts${remedy}`,
   )
 }

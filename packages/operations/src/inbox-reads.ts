@@ -1,7 +1,17 @@
-/* Reads of what only the messages of an inbox have. */
-import type { Axis, JobRecord, OutputEntry, StepRecord } from '@litebus/core/adapter'
+/* Reads of messages by id, and of what only those of an inbox have. */
+import type { Axis, JobRecord, OutputEntry, StepRecord, WorkItem } from '@litebus/core/adapter'
+import { portionsOf } from '@litebus/processing/internal'
 import type { Context } from './options.ts'
+import { collect } from './partitions/merge.ts'
 import type { MessagePayload } from './types.ts'
+
+/** The messages with some ids, however many there are. */
+export async function itemsOf({ work }: Context, axis: Axis, ids: readonly string[]): Promise<WorkItem[]> {
+  const items: WorkItem[] = []
+  for (const some of portionsOf(ids))
+    items.push(...collect(await work.browse(axis, { ids: some }, { limit: some.length }), 'item'))
+  return items
+}
 
 /** The stored steps of a message. */
 export async function readStepRecords(

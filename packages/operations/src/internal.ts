@@ -1,5 +1,6 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
 export { nameOfEntry } from './action-name.ts'
+export { overriding } from './encryption/readable-errors.ts'
 export { describeLimits } from './limits.ts'
 export { isPartitioned } from './options.ts'
 export { isPadded } from './padded.ts'

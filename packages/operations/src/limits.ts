@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import {
   required,
-  type ActionRecord,
   type LimitChange,
   type LimitOverride,
   type LimitPatch,
@@ -11,13 +10,9 @@ import {
 } from '@litebus/core/adapter'
 import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
 import { limitReportsOf } from '@litebus/processing/internal'
-import type { AlarmEntry } from './alarms.ts'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
-import type { ReplayEntry } from './replay/types.ts'
-import type { AuditCriteria } from './selection/criteria.ts'
-import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { countInstances, requireGroup } from './workers.ts'
 
 /** Names a handler group, and who changes its limits for what reason. */
@@ -49,17 +44,13 @@ export interface LimitOperations {
   setLimits(request: LimitRequest & LimitPatch): Promise<void>
   /** Returns to the limits in the code. */
   resetLimits(request: LimitRequest): Promise<void>
-  /** Like `auditLog`, with acknowledgements and changes of limits, and with one entry for all batches of an action. Minor releases add kinds of entries. */
-  auditTrail(
-    page?: PageRequest & AuditCriteria,
-  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry>>
 }
 
 const text = textRule(required.kind('text'))
 const requestShape = { group: text, actor: text, reason: text }
 
 /** Creates the operations on limits. */
-export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
+export function createLimitOperations(context: Context): LimitOperations {
   const { limits: log } = context.control
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
     await requireGroup(context, group)

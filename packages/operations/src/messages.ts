@@ -1,11 +1,4 @@
-import type {
-  Axis,
-  MessageSummary,
-  RedriveRecord,
-  StepOutline,
-  StepRecord,
-  WorkItem,
-} from '@litebus/core/adapter'
+import type { Axis, MessageSummary, RedriveRecord, StepOutline, StepRecord } from '@litebus/core/adapter'
 import {
   definedOptions,
   isUuid,
@@ -24,15 +17,16 @@ import {
   repairOf,
   type WaitReason,
 } from '@litebus/processing/internal'
-import { axes, readRequest } from './arguments.ts'
+import { readRequest } from './arguments.ts'
 import { splitReason } from './audit.ts'
 import type { Context } from './options.ts'
-import { readPage, type List } from './pages.ts'
+import { listsOfAxes, readPage, type List } from './pages.ts'
+import { collect } from './partitions/merge.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
 import { withStepIds } from './workflows/step-ids.ts'
-import { readJobRecord, readStepRecords } from './inbox-reads.ts'
+import { itemsOf, readJobRecord, readStepRecords } from './inbox-reads.ts'
 import { readLineages } from './selection/resolve.ts'
 import { explain } from './overviews.ts'
 import { skippedAmong } from './skipped-letters.ts'
@@ -53,10 +47,8 @@ export async function findMessages(
     const timerIds = (request.by === undefined ? await store.work.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
       const rows: MessageSummary[] = []
-      for (const id of timerIds)
-        rows.push(
-          ...(await store.find('inbox', { text: id, by: ['id', 'sourceId'] }, shown)).map(({ item }) => item),
-        )
+      for (const text of timerIds)
+        rows.push(...collect(await store.find('inbox', { text, by: ['id', 'sourceId'] }, shown), 'item'))
       return rows
         .filter(
           (row) =>
@@ -68,10 +60,8 @@ export async function findMessages(
         .sort((a, b) => (a.position[1] < b.position[1] ? 1 : -1))
         .slice(0, limit)
     }
-    const lists = axes.map(
-      (axis): List<MessageSummary> =>
-        (range) =>
-          store.find(axis, { text: wanted, by, idempotencyKeys, allTenants }, range),
+    const lists = listsOfAxes((axis, range) =>
+      store.find(axis, { text: wanted, by, idempotencyKeys, allTenants }, range),
     )
     const found = await readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
     const mayBeNarrowed = idempotencyKeys.length > 0 && allTenants !== true
@@ -100,7 +90,7 @@ export async function explainMessage(
     if (redrives.push({ ...record, reason: splitReason(record.reason).reason }) > shown.limit)
       redrives.shift()
   const { work } = context.store
-  const current = await itemOf(context, message)
+  const [current = { message }] = await itemsOf(context, axis, [id])
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const situation = await readSituation(context)
   const steps = await readStepRecords(context, axis, id)
@@ -141,11 +131,6 @@ async function courseOf(context: Context, { axis, id }: MessageSummary): Promise
   return [isCancelled, movedTo, progress, result, hasOutput].some(Boolean)
     ? { isCancelled, movedTo }
     : undefined
-}
-
-async function itemOf({ store }: Context, message: MessageSummary): Promise<WorkItem> {
-  const { axis, id } = message
-  return (await store.work.browse(axis, { ids: [id] }, { limit: 1 }))[0]?.item ?? { message }
 }
 
 /** Publishers count unrouted events by stream, and record when they last did. */

@@ -11,13 +11,19 @@ import type {
 } from '@litebus/core/adapter'
 import type { Stall } from '@litebus/processing/internal'
 import type { Actions } from './actions/types.ts'
-import type { AlarmOperations } from './alarms.ts'
+import type { AlarmEntry, AlarmOperations } from './alarms.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 import type { ErasureOperations } from './erasure-types.ts'
-import type { LimitOperations } from './limits.ts'
+import type { LimitEntry, LimitOperations } from './limits.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations } from './sagas.ts'
-import type { Criteria, FailureCriteria, TimerCriteria, KeyCriteria } from './selection/criteria.ts'
+import type {
+  AuditCriteria,
+  Criteria,
+  FailureCriteria,
+  KeyCriteria,
+  TimerCriteria,
+} from './selection/criteria.ts'
 import type { ListQueries } from './selection/list-queries.ts'
 import type { SendQueries } from './sends/types.ts'
 import type {
@@ -41,7 +47,6 @@ import type {
   Page,
   PageRequest,
   PauseRequest,
-  Schedule,
   Workers,
 } from './types.ts'
 import type { StepQueries } from './workflows/step-queries.ts'
@@ -78,10 +83,10 @@ export interface Operations
   workers(): Promise<Workers>
   /** Lists pending timers, earliest first, optionally those of one business key. */
   timers(request?: PageRequest & TimerCriteria): Promise<Page<PendingTimer>>
-  /** Lists the schedules. */
-  schedules(): Promise<readonly Schedule[]>
-  /** Lists redrives, purges, pauses and resumes, newest first. */
-  audit(page?: PageRequest): Promise<Page<AuditEntry>>
+  /** Lists what operators have done, newest first, with one entry for all batches of an action. Minor releases add kinds of entries. */
+  auditTrail(
+    page?: PageRequest & AuditCriteria,
+  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry>>
   /**
    * Stops all instances from starting handlers, within a few seconds and across restarts. Running handlers finish, and
    * messages are still received and published. An unknown group is rejected.
@@ -116,8 +121,6 @@ export interface Operations
   encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */
   scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
-  /** The entries of `audit` together with those of `act` and `replay`, newest first. Each batch of an action has its own. */
-  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord>>
   /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
   /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */

@@ -1,12 +1,12 @@
-import type { Axis, BlockedKey } from '@litebus/core/adapter'
+import type { Axis } from '@litebus/core/adapter'
 import { findProblems, skipsDeadLetters } from '@litebus/processing/internal'
-import { intervals, pointsOf } from './activity.ts'
-import { axes, readRequest, readShape } from './arguments.ts'
-import { createAudit } from './audit.ts'
+import { emptyPoint, intervals, pointsOf } from './activity.ts'
+import { readRequest, readShape } from './arguments.ts'
+import { readAudit } from './audit.ts'
 import { createDeadLetters } from './redrives/dead-letters.ts'
 import { explainMessage, findMessages } from './messages.ts'
 import { readOptions, type Context, type OperationsOptions } from './options.ts'
-import { readPage, type List } from './pages.ts'
+import { listsOfAxes, readPage } from './pages.ts'
 import { checkPartitions, stallsOf } from './partitions/checks.ts'
 import { withPartitionFanOut } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
@@ -46,13 +46,12 @@ export function createOperations(options: OperationsOptions): Operations {
 }
 
 function operationsOf(context: Context): Operations {
-  const { storage, store, work } = context
+  const { store, work } = context
   const axisOf = (axis: Axis): Axis => readRequest('activity', { axis }).axis
   const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
   return {
     ...createDeadLetters(context),
     ...createActions(context),
-    ...createAudit(context),
     ...createListQueries(context),
     ...createSendQueries(context),
     ...createStepQueries(context),
@@ -61,6 +60,7 @@ function operationsOf(context: Context): Operations {
     ...createLimitOperations(context),
     ...createAlarmOperations(context),
     ...createSagaOperations(context),
+    auditTrail: (page) => readAudit(context, page),
     stalls: () => stallsOf(context),
     async messages<TPayload>(request: WithContract<MessagesRequest, TPayload> = {}) {
       const { axis, limit, after, withPayload, ...filter } = readRequest(
@@ -90,14 +90,7 @@ function operationsOf(context: Context): Operations {
       const from = (Math.floor(now / stepMs) - length + 1) * stepMs
       const stored = await work.history(axis, { from: new Date(from), stepMs, group })
       return Array.from({ length }, (_, index) => from + index * stepMs).map(
-        (time) =>
-          stored.find(({ at }) => at.getTime() === time) ?? {
-            at: new Date(time),
-            succeeded: 0,
-            deadLettered: 0,
-            backlog: 0,
-            oldestAgeMs: 0,
-          },
+        (time) => stored.find(({ at }) => at.getTime() === time) ?? emptyPoint(time),
       )
     },
     async pastFailures(axis, page = {}) {
@@ -116,11 +109,7 @@ function operationsOf(context: Context): Operations {
     message: async (axis, id) => explainMessage(context, axis, idOf(axis, id)),
     payload: async (axis, id) => readPayload(context, axis, idOf(axis, id)),
     async blockedKeys(page = {}) {
-      const lists = axes.map(
-        (axis): List<BlockedKey> =>
-          (range) =>
-            store.blockedKeys(axis, range),
-      )
+      const lists = listsOfAxes((axis, range) => store.blockedKeys(axis, range))
       const request = readRequest('blockedKeys', page)
       const instances = await store.instances()
       return readPage(
@@ -144,17 +133,6 @@ function operationsOf(context: Context): Operations {
         )
       const found = await search(key)
       return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())
-    },
-    async schedules() {
-      const { schedules } = await storage.timers.state()
-      return schedules
-        .toSorted((a, b) => a.nextAt - b.nextAt)
-        .map(({ name, expression, nextAt, lastAt }) => ({
-          name,
-          expression,
-          nextAt: new Date(nextAt),
-          ...(lastAt === undefined ? {} : { lastAt: new Date(lastAt) }),
-        }))
     },
     pause: (request) => setState(context, 'paused', request),
     resume: (request) => setState(context, 'running', request),

@@ -124,16 +124,7 @@ export function readOptions(given: OperationsOptions): Context {
     const storage = options.hideErrorTexts ? withHiddenErrors(ports) : withReadableErrors(ports, cipher)
     const { operations: store, control } = storage
     const audit = ports.redriveAudit ?? auditInMemory(partitions ?? ports)
-    return {
-      ...options,
-      cipher,
-      storage,
-      store,
-      work: store.work,
-      control,
-      timers: storage.timers,
-      audit,
-    }
+    return { ...options, cipher, storage, store, work: store.work, control, timers: storage.timers, audit }
   }
   const across = (reach: Reach): ReturnType<Partitioned['with']> => ({
     ...contextOf(combine(reach)),
@@ -153,7 +144,5 @@ const audits = processWide('redriveAudits', () => new WeakMap<object, RedriveAud
 
 /** One for each storage, so that callers with and without error texts see the same redrives. */
 function auditInMemory(storage: object): RedriveAudit {
-  const audit = audits.get(storage) ?? memoryAudit()
-  audits.set(storage, audit)
-  return audit
+  return audits.getOrInsertComputed(storage, memoryAudit)
 }

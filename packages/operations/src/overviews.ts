@@ -14,10 +14,10 @@ import {
   skipsDeadLetters,
   type Situation,
 } from '@litebus/processing/internal'
-import { axes, readRequest } from './arguments.ts'
+import { readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
 import type { Context } from './options.ts'
-import { readPage, type List } from './pages.ts'
+import { listsOfAxes, readPage } from './pages.ts'
 import { factsOf, matches, type Criteria, type KeyCriteria } from './selection/criteria.ts'
 import type { ExplainedMessage, GroupOverview, HeldKey, ScheduleOverview } from './service-types.ts'
 import type { Page, PageRequest } from './types.ts'
@@ -53,7 +53,7 @@ export async function listHeldKeys(
     item.letter === undefined || skipsDeadLetters(situation.instances, item.message)
       ? { ...(await explain(item, situation)), waiting: count - 1 }
       : { ...(await explain({ message: item.letter }, situation)), waiting: count }
-  const lists = axes.map((axis): List<HeldKey> => async (range) => {
+  const lists = listsOfAxes(async (axis, range) => {
     const { items, stoppedAt } = await context.work.heldKeys(axis, range)
     const keys = items.map(async (one) => ({ ...one, item: await keyOf(one.item) }))
     return { items: await Promise.all(keys), stoppedAt }
@@ -65,6 +65,8 @@ export async function listHeldKeys(
     ({ message, reason, waiting }) => waiting > 0 && matches(request, factsOf(message, reason)),
   )
 }
+
+const noLoad = { awaiting: 0, leased: 0, retryScheduled: 0, oldestAgeMs: 0, tenants: [] }
 
 /** Lists every group of which the storage has a trace. */
 export async function listGroups(
@@ -106,14 +108,7 @@ export async function listGroups(
       counts.find(({ name }) => name === group)?.count ?? 0
     const sum = timings.find(({ name }) => name === group)
     return {
-      ...(loads.find((load) => load.group === group) ?? {
-        group,
-        awaiting: 0,
-        leased: 0,
-        retryScheduled: 0,
-        oldestAgeMs: 0,
-        tenants: [],
-      }),
+      ...(loads.find((load) => load.group === group) ?? { group, ...noLoad }),
       ...(pause && { pause }),
       ...(axis === 'inbox'
         ? countInstances(instances, group)
@@ -180,14 +175,8 @@ export async function listSchedules(context: Context, request: PageRequest): Pro
   const ids = page.items.flatMap(({ outcome }) => outcome?.messageId ?? [])
   const messages = await context.work.browse('inbox', { ids }, { limit: range.limit })
   const items = page.items.map(async (row): Promise<ScheduleOverview> => {
-    const {
-      name,
-      expression,
-      nextAt,
-      lastAt,
-      requestedAt,
-      outcome: { messageId, error, servedAt } = {},
-    } = row
+    const { name, expression, nextAt, lastAt, requestedAt } = row
+    const { messageId, error, servedAt } = row.outcome ?? {}
     const last = messages.find(({ item }) => item.message.id === messageId)
     return {
       name,

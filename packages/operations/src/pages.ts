@@ -1,11 +1,16 @@
 import { Buffer } from 'node:buffer'
 import { ArgumentError } from '@litebus/core'
-import type { Listed, ListPosition, ListRange, PartialList } from '@litebus/core/adapter'
-import { isStorable } from './arguments.ts'
+import type { Axis, Listed, ListPosition, ListRange, PartialList } from '@litebus/core/adapter'
+import { axes, isStorable } from './arguments.ts'
 import type { Page, PageRequest } from './types.ts'
 
 /** Reads a range of a sorted list. */
 export type List<T> = (range: ListRange) => Promise<readonly Listed<T>[] | PartialList<T>>
+
+/** The same list of the inbox and of the outbox. */
+export function listsOfAxes<T>(read: (axis: Axis, range: ListRange) => ReturnType<List<T>>): List<T>[] {
+  return axes.map((axis) => (range) => read(axis, range))
+}
 
 /** The answer of a list in its more general form. */
 export function asPartial<T>(answer: Awaited<ReturnType<List<T>>>): PartialList<T> {

@@ -1,7 +1,8 @@
-import { InvalidOperationError, type StoredMessage, type MessageContract } from '@litebus/core'
+import type { MessageContract, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
 import { isUuid, createContractRegistry } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
+import { lacksPayloads } from './hidden-errors.ts'
 import { readJobRecord, readOutput } from './inbox-reads.ts'
 import type { Context } from './options.ts'
 import type { MessagePayload } from './types.ts'
@@ -57,8 +58,7 @@ export async function withPayloads(
   items: readonly ExplainedMessage[],
   named: MessageContract<unknown> | undefined,
 ): Promise<ExplainedMessage[]> {
-  if (context.hideErrorTexts === true)
-    throw new InvalidOperationError('expected the permission for payloads to list them, found hideErrorTexts')
+  if (context.hideErrorTexts === true) throw lacksPayloads('list them')
   const contracts = named === undefined ? context.contracts : [named]
   const registry = createContractRegistry(contracts)
   const decode = async (stored: StoredMessage): Promise<unknown> => {

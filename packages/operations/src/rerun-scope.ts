@@ -1,4 +1,5 @@
 /* Which messages a rerun takes, whether it repeats them whole or from a step. */
+import { ArgumentError } from '@litebus/core'
 import type { MessageSelection } from './service-types.ts'
 import { note, type Note } from './notes/note.ts'
 
@@ -11,4 +12,10 @@ export function refusalOfGroups(
   return (ids ?? group) === undefined && names.length > 1
     ? note('severalGroups', { groups: names.join(', ') })
     : undefined
+}
+
+/** @throws ArgumentError unless a selection names whose work it repeats or continues. */
+export function requireScope({ ids, group, contract }: MessageSelection, action: string, what: string): void {
+  if ((ids ?? group ?? contract) === undefined)
+    throw new ArgumentError(`expected ids, a group or a contract for ${action}, found none: name ${what}`)
 }

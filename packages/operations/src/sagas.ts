@@ -97,12 +97,10 @@ export function createSagaOperations({ storage: { inbox }, store, work, cipher }
   }
   const browse = async (filter: WorkFilter): Promise<MessageSummary[]> =>
     (await work.browse('inbox', filter, { limit: shown })).map(({ item }) => item.message)
-  const messagesOf = async ({
-    id,
-    saga,
-    key,
-    tenantId: tenant = '',
-  }: SagaRecord): Promise<Pick<SagaDetails, 'isStuck' | 'deadLetters' | 'awaits'>> => {
+  const messagesOf = async (
+    record: SagaRecord,
+  ): Promise<Pick<SagaDetails, 'isStuck' | 'deadLetters' | 'awaits'>> => {
+    const { id, saga, key, tenantId: tenant = '' } = record
     const keyed = await browse({ tenant, orderingKey: key })
     const jobIds = await inbox.sagas.jobIdsOf(id, shown)
     const ids = jobIds.filter((jobId) => !keyed.some((message) => message.id === jobId))
@@ -150,16 +148,8 @@ export function createSagaOperations({ storage: { inbox }, store, work, cipher }
   }
 }
 
-function summaryOf({
-  saga,
-  key,
-  tenantId: tenant,
-  status,
-  version,
-  correlationId,
-  progress,
-  partition,
-}: Omit<SagaRecord, 'body'> & Pick<SagaSummary, 'partition'>): SagaSummary {
+function summaryOf(record: Omit<SagaRecord, 'body'> & Pick<SagaSummary, 'partition'>): SagaSummary {
+  const { saga, key, tenantId: tenant, status, version, correlationId, progress, partition } = record
   const steps = progress.steps.map(({ name, messageId, at }) => ({ name, messageId, at: new Date(at) }))
   return {
     saga,

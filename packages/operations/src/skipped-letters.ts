@@ -3,11 +3,13 @@
  * for a failure that a saga has been told of. The audit tells the two apart, whichever release has made the skip.
  */
 import type { Axis, ListPosition, WorkItem } from '@litebus/core/adapter'
-import { cancelledByOperator, controlRetentionMs } from '@litebus/core/internal'
-import { portionsOf } from '@litebus/processing/internal'
+import { controlRetentionMs } from '@litebus/core/internal'
 import type { DeadLetter } from '@litebus/redrive'
+import { itemsOf } from './inbox-reads.ts'
 import type { Context } from './options.ts'
 import { ifDenied } from './families/denial.ts'
+import { collect } from './partitions/merge.ts'
+import { whyOf } from './selection/criteria.ts'
 
 const batchesPerRead = 100
 
@@ -18,11 +20,9 @@ export async function skippedOf(
   letters: readonly DeadLetter[],
 ): Promise<ReadonlySet<string>> {
   const keyed = letters.filter(({ orderingKey }) => orderingKey !== undefined)
-  const items: WorkItem[] = []
-  for (const ids of portionsOf(keyed.map(({ messageId }) => messageId)))
-    for (const { item } of await context.work.browse(axis, { ids, state: 'parked' }, { limit: ids.length }))
-      items.push(item)
-  return readSkips(context, axis, items)
+  const items = await itemsOf(context, axis, collect(keyed, 'messageId'))
+  const parked = items.filter(({ message }) => message.state === 'parked')
+  return readSkips(context, axis, parked)
 }
 
 /** The same for the messages of a list. A role may be allowed to list messages, but not to read the audit. */
@@ -41,10 +41,7 @@ async function readSkips(
 ): Promise<ReadonlySet<string>> {
   const deadSince = new Map(
     items
-      .filter(
-        ({ isSetAside, message }) =>
-          isSetAside === true && message.failures.at(-1)?.code !== cancelledByOperator.code,
-      )
+      .filter(({ isSetAside, message }) => isSetAside === true && whyOf(message) !== 'cancelled')
       .map(({ message }) => [message.id, Number(message.endedAt)]),
   )
   // The audit no longer says why such an old one is set aside.

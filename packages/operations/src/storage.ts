@@ -30,7 +30,10 @@ export interface OperationsStorage {
   /** The outbox. */
   readonly outbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'explainError'>
   /** Its queries. */
-  readonly operations: Omit<OperationsStore, 'reruns' | 'families' | 'work' | 'oldestPayloadAgeMs'> & {
+  readonly operations: Omit<
+    OperationsStore,
+    'reruns' | 'families' | 'work' | 'oldestPayloadAgeMs' | 'waitsFor'
+  > & {
     readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses' | 'record'>
   }
   /** Its pauses and limits. */

@@ -47,15 +47,8 @@ export async function followMessage(
     const searches = Object.entries(services).map(async ([service, operations]) => {
       if (errors.has(service)) return []
       try {
-        const {
-          items,
-          isNarrowed,
-          unavailablePartitions = [],
-        } = await operations.find(wanted, {
-          by,
-          limit: mostSteps + 1,
-          ...(allTenants === true && { allTenants }),
-        })
+        const request = { by, limit: mostSteps + 1, allTenants }
+        const { items, isNarrowed, unavailablePartitions = [] } = await operations.find(wanted, request)
         if (isNarrowed === true) narrowed.add(service)
         for (const name of unavailablePartitions)
           errors.set(`${service} (partition ${name})`, 'StoreUnavailableError')

@@ -1,5 +1,5 @@
 import { ArgumentError } from '@litebus/core'
-import type { LiveInstance } from '@litebus/core/adapter'
+import type { ControlChange, LiveInstance } from '@litebus/core/adapter'
 import {
   definedOptions,
   pauseOf,
@@ -7,7 +7,7 @@ import {
   contractScope,
   pausedContractsOf,
 } from '@litebus/core/internal'
-import { isServedBy } from '@litebus/processing/internal'
+import { describePause, isServedBy } from '@litebus/processing/internal'
 import { readRequest, axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { GroupStatus, PauseRequest, Workers } from './types.ts'
@@ -30,6 +30,18 @@ export function countInstances(
       pausedGroups.includes(group) || stepLimits.some((one) => one.group === group && one.isPaused),
   )
   return { instances: running.length, pausedInstances: paused.length }
+}
+
+/** The pauses that hold the messages of some groups and contracts, in words. */
+export function describePauses(
+  pauses: readonly ControlChange[],
+  messages: readonly { readonly group: string; readonly contract: string }[],
+): string[] {
+  const holds = (pause: ControlChange): boolean =>
+    messages.some(
+      ({ group, contract }) => pause === pauseOf(pauses, group) || contractOfScope(pause.group) === contract,
+    )
+  return pauses.filter(holds).map(describePause)
 }
 
 /** Lists the instances, and every group of which the storage has a trace. */
@@ -86,13 +98,7 @@ export async function setState(
   state: 'paused' | 'running',
   request: PauseRequest,
 ): Promise<void> {
-  const {
-    group: named,
-    contract = contractOfScope(named),
-    publishing,
-    actor,
-    reason,
-  } = readRequest('pause', request)
+  const { group: named, contract = contractOfScope(named), publishing, ...by } = readRequest('pause', request)
   const group = contract === undefined ? named : contractScope + contract
   if ((named ?? group) !== group)
     throw new ArgumentError('expected a group or a contract, found both: pause each separately')
@@ -106,8 +112,7 @@ export async function setState(
     ...(group === undefined ? {} : { group }),
     ...(state === 'paused' && publishing && { publishing }),
     state,
-    actor,
-    reason,
+    ...by,
   })
   if (state === 'running' && contract === undefined)
     for (const resumed of group === undefined ? await groupsOf(context) : [group])

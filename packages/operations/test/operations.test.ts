@@ -94,9 +94,11 @@ it('pages through an audit that is kept in memory', async () => {
     for (let index = 0; index < count; index++) await fail({ kind: 'deadLettered' })
     await operations.deadLetters.purge(await operations.deadLetters.plan({ forPurge: true }), { approval })
   }
-  const { items, next } = await operations.audit({ limit: 2 })
+  const { items, next } = await operations.auditTrail({ limit: 2 })
   expect(items).toMatchObject([{ action: 'purge', count: 3 }, { count: 2 }])
-  expect(await operations.audit({ after: next })).toEqual({ items: [expect.objectContaining({ count: 1 })] })
+  expect(await operations.auditTrail({ after: next })).toEqual({
+    items: [expect.objectContaining({ count: 1 })],
+  })
 })
 
 it.each([
@@ -119,7 +121,7 @@ it.each<[string, (operations: Operations) => Promise<unknown>]>([
   ['text', (operations) => operations.find(undefined as never)],
   ['by', (operations) => operations.find('a', { by: ['body' as never] })],
   ['limit', (operations) => operations.blockedKeys({ limit: 1001 })],
-  ['after', (operations) => operations.audit({ after: 'x' })],
+  ['after', (operations) => operations.auditTrail({ after: 'x' })],
   ['after', (operations) => operations.timers({ after: Buffer.from('[["1 day"]]').toString('base64url') })],
   ['axis', (operations) => operations.message(undefined as never, 'a')],
   ['windowMs', (operations) => operations.activity('inbox', Infinity)],

@@ -46,7 +46,7 @@ it('keeps its rate, and leaves an audit entry', async () => {
   const { id } = await operations.replay({ ...request, ratePerSecond: 20 })
   const seconds = Map.groupBy(world.published, ({ at }) => Math.floor(at / 1000))
   expect([...seconds.values()].map(({ length }) => length)).toEqual([20, 20, 10])
-  expect((await operations.auditLog()).items).toMatchObject([
+  expect((await operations.auditTrail()).items).toMatchObject([
     { ...by, action: 'replay', redriveId: id, count: 50 },
   ])
 })
@@ -111,7 +111,7 @@ it.each<object>([
   await expect(operations.replay({ ...request, ...wrong })).rejects.toMatchObject({
     code: 'ARGUMENT_INVALID',
   })
-  expect((await operations.auditLog()).items).toEqual([])
+  expect((await operations.auditTrail()).items).toEqual([])
 })
 
 it('refuses a replay without a receiver, or to a name that only resembles a known one', async () => {
@@ -121,7 +121,7 @@ it('refuses a replay without a receiver, or to a name that only resembles a know
   await expect(replay({})).rejects.toThrow('Who should get the replay?')
   for (const to of ['biling', 'billnig', 'billings', 'billong'])
     await expect(replay({ to })).rejects.toThrow(`${to} is not known, and resembles billing`)
-  expect((await operations.auditLog()).items).toEqual([])
+  expect((await operations.auditTrail()).items).toEqual([])
   expect((await operations.planReplay({ to: 'search' })).warnings[0]).toContain('search cannot be checked')
   for (const more of [{ to: 'billing' }, { to: 'search' }, { to: 'billings', asTyped: true }])
     expect(await replay(more)).toMatchObject({ queued: 1 })

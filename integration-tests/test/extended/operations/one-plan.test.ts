@@ -50,13 +50,14 @@ async function rowsOf(correlationId: string): Promise<Map<string, string>> {
 /** The ids and effects that the audit has under a reason. */
 async function auditOf(reason: string): Promise<{ ids: string[]; effects: Effects }> {
   const { operations, storage } = service
-  const entries = (await operations.auditLog({ limit: 50 })).items.filter((one) => one.reason === reason)
   const [ids, effects] = [new Set<string>(), new Array<Effects>()]
-  for (const entry of entries)
-    if ('messageIds' in entry) {
-      for (const id of entry.messageIds) ids.add(id)
-      effects.push(effectsOfBatches([{ ...entry, count: entry.messageIds.length }]) ?? {})
-    } else if ('redriveId' in entry) {
+  for (const { item: batch } of await storage.operations.work.actions(undefined, { limit: 50 }))
+    if (batch.reason === reason) {
+      for (const id of batch.messageIds) ids.add(id)
+      effects.push(effectsOfBatches([{ ...batch, count: batch.messageIds.length }]) ?? {})
+    }
+  for (const entry of (await operations.auditTrail({ limit: 50 })).items)
+    if (entry.reason === reason && 'redriveId' in entry) {
       for await (const { messageId } of storage.redriveAudit.read({ redriveId: entry.redriveId }))
         ids.add(messageId)
       effects.push((await operations.effectsOf(entry.redriveId)) ?? {})

@@ -110,7 +110,8 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
         { state: 'cancelled' },
       ])
       expect((await bus.operations.timers()).items).toMatchObject([{ key: 'other' }])
-      expect((await bus.operations.auditLog()).items).toMatchObject(
+      const batches = await bus.storage.operations.work.actions(undefined, { limit: 100 })
+      expect(batches.map(({ item }) => item)).toMatchObject(
         [2, 0, 5, 0].map((length) => ({
           ...by,
           action: 'erase',

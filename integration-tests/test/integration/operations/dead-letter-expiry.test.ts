@@ -83,7 +83,7 @@ describe.each(storageKinds)('the expiry of dead letters in %s', (kind) => {
     expect(await retain({ worker: { retention: atOnce }, groups: { reports: { retention: true } } })).toEqual(
       ['report'],
     )
-    expect((await operations.auditLog()).items[0]).toMatchObject({
+    expect((await operations.auditTrail()).items[0]).toMatchObject({
       action: 'purge',
       actor: 'retention',
       messageIds: ids,

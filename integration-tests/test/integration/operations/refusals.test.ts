@@ -64,7 +64,7 @@ it('redrives a skipped dead letter only by its id, and names each id that select
   })
   for (const id of [other, listed]) await reach(id, { state: 'succeeded' })
   expect(shipped.toSorted()).toEqual(['listed', 'other'])
-  expect((await service.operations.audit()).items[0]).toMatchObject({
+  expect((await service.operations.auditTrail()).items[0]).toMatchObject({
     reason: 'test',
     subject: expect.stringContaining('contract "job"'),
   })
@@ -89,6 +89,7 @@ it('ends a delay only on request, also without a running handler, and shows the 
   const [flaky, tomorrow] = [await bus.send(job, 'flaky'), await bus.send(job, 'later', { afterMs: dayMs })]
   await reach(flaky.id, { state: 'retryScheduled' })
   const runNow = (...more: string[]) => cli('run-now', '--contract', 'job', '--all', ...more, ...yes())
+  expect((await runNow('--dry-run')).err).not.toContain('start early: 0')
   expect(await runNow()).toMatchObject({
     code: 0,
     err: expect.stringContaining('1 left out: they are only delayed'),

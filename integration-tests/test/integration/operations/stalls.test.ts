@@ -97,9 +97,9 @@ it('names the tenant of a limited backlog, which is no stall, and cancels it in 
   ])
   expect((await operations.messages()).items[0]?.reason?.detail).toBe('limited')
   await operations.act({ action: 'cancel', tenant: 'busy' }, { ...by, limit: 600 })
-  expect((await operations.auditLog()).items).toMatchObject([
-    { messageIds: { length: 100 } },
-    { messageIds: { length: 500 } },
+  expect(await bus.storage.operations.work.actions(undefined, { limit: 100 })).toMatchObject([
+    { item: { messageIds: { length: 100 } } },
+    { item: { messageIds: { length: 500 } } },
   ])
   expect(await operations.counts('tenant')).toEqual([{ name: 'busy', count: 93 }])
 })

@@ -152,9 +152,13 @@ async function leftovers(
 async function storedProgress(id: string, visit: Visit): Promise<View> {
   const { operations, query, read } = visit
   const [audit, effects, left] = await read(
-    Promise.all([operations.audit(), operations.effectsOf(id), operations.count(deadLettersOf(query))]),
+    Promise.all([
+      operations.auditTrail({ action: 'redrive' }),
+      operations.effectsOf(id),
+      operations.count(deadLettersOf(query)),
+    ]),
   )
-  const entry = audit.items.find(({ redriveId }) => redriveId === id)
+  const entry = audit.items.find((one) => 'redriveId' in one && one.redriveId === id)
   return {
     ...frame,
     refreshMs,

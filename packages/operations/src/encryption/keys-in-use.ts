@@ -10,9 +10,8 @@ export interface KeyInUse extends Readonly<Record<KeyUse['place'], number>> {
 export async function keysInUse(work: Pick<WorkStore, 'keyUses'>): Promise<readonly KeyInUse[]> {
   const sums = new Map<string, Record<KeyUse['place'], number>>()
   for await (const { keyId = '', place, count } of work.keyUses()) {
-    const sum = sums.get(keyId) ?? { unfinished: 0, deadLetters: 0, timers: 0, sagas: 0, retained: 0 }
-    sum[place] += count
-    sums.set(keyId, sum)
+    sums.getOrInsert(keyId, { unfinished: 0, deadLetters: 0, timers: 0, sagas: 0, retained: 0 })[place] +=
+      count
   }
   return [...sums]
     .sort(([a], [b]) => (a < b ? -1 : 1))

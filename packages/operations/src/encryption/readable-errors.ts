@@ -58,9 +58,9 @@ export function replacingErrors<TStorage extends OperationsStorage>(
   return overriding(storage, {
     inbox: storeOf(inbox),
     outbox: storeOf(outbox),
-    operations: revealing(operations, ['find', 'waitsFor', 'blockedKeys'], { work }),
+    operations: revealing(operations, ['find', 'blockedKeys'], { work }),
     timers: revealing(timers, ['state']),
-  })
+  } as Partial<TStorage>)
 }
 
 /** The failures within a value whose text is to be replaced. */
@@ -72,9 +72,9 @@ function failuresIn(value: unknown, appliesTo: Replacement['appliesTo']): { text
 }
 
 /** A view of an object with some other members. Unlike a copy, this works for an instance of a class. */
-function overriding<T extends object>(target: T, members: object): T {
+export function overriding<T extends object>(target: T, members: Partial<T>): T {
   return new Proxy(members as T, {
-    has: (_, name) => name in target,
+    has: (own, name) => name in own || name in target,
     get(own, name) {
       const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name)
       return typeof member === 'function' ? (member.bind(target) as unknown) : member

@@ -59,16 +59,8 @@ async function countByCause(
   for await (const { message, failures, attempts, endedAt = message.createdAt } of records) {
     const { category = 'UNKNOWN', code = 'UNKNOWN', text: sample } = failures.at(-1) ?? {}
     const cause = { contractName: message.contractName, group: message.group ?? defaultGroup, category, code }
-    const name = JSON.stringify(cause)
-    const sum: Sum = sums.get(name) ?? {
-      ...cause,
-      count: 0,
-      attempts,
-      oldest: endedAt,
-      newest: endedAt,
-      texts: new Map(),
-    }
-    sums.set(name, sum)
+    const first = { ...cause, count: 0, attempts, oldest: endedAt, newest: endedAt }
+    const sum = sums.getOrInsertComputed(JSON.stringify(cause), () => ({ ...first, texts: new Map() }))
     sum.count += 1
     sum.attempts = Math.max(sum.attempts, attempts)
     if (endedAt < sum.oldest) sum.oldest = endedAt

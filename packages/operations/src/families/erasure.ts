@@ -12,6 +12,7 @@ import {
   type Family,
 } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
+import { collect } from '../partitions/merge.ts'
 import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'
 import { askFamilies } from './family.ts'
@@ -43,14 +44,7 @@ export async function erasedFamilies(
   erasure: Erasure,
   trail: ReadonlySet<string> = new Set(),
 ): Promise<ErasedFamilies> {
-  const {
-    tenant,
-    orderingKey,
-    correlationId,
-    ids = [],
-    followUps = false,
-    cancelUnfinished = false,
-  } = erasure
+  const { tenant, orderingKey, correlationId, ids = [], followUps, cancelUnfinished = false } = erasure
   const isOfTenant = (member: FamilyMember): boolean => isSelected({ tenant }, member)
   const isErasable = (member: FamilyMember): boolean => cancelUnfinished || !isQueued(member)
   // A parent can outlast the row of its child.
@@ -73,36 +67,31 @@ export async function erasedFamilies(
     const open = await openWorkOf(family, sample?.jobs ?? [...all])
     return {
       children,
-      open,
+      ...open,
       more: [...(sample?.more ?? [])],
       ended: ended.filter((one) => isOther(one) || !isErasable(one)),
       parents: waiting.map(({ parent }) => parent).filter(isOther),
       copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), isOtherParent),
     }
   })
-  const copies = found.flatMap((one) => one.copies)
+  const [copies, members, more] = [
+    collect(found, 'copies'),
+    collect(found, 'members'),
+    collect(found, 'more'),
+  ]
   return {
-    children: new Set(found.flatMap(({ children }) => children)),
+    children: new Set(collect(found, 'children')),
     copies,
-    relatives: found.flatMap(({ ended }) => ended).length,
-    workflowsToCancel: found.some(
-      ({ open, more }) => open.members.some(isQueued) || more.includes('unfinished'),
-    )
-      ? found.flatMap(({ open }) => open.toCancel)
-      : undefined,
+    relatives: collect(found, 'ended').length,
+    workflowsToCancel:
+      members.some(isQueued) || more.includes('unfinished') ? collect(found, 'toCancel') : undefined,
     warnings: [
-      ...warnOfOpenWork(
-        found.flatMap(({ open }) => open.members),
-        cancelUnfinished,
-      ),
-      ...endNotes(
-        found.flatMap(({ ended }) => ended),
-        found.flatMap(({ parents }) => parents),
-      ),
+      ...warnOfOpenWork(members, cancelUnfinished),
+      ...endNotes(collect(found, 'ended'), collect(found, 'parents')),
       ...noteOn('parentsKeepErasedResult', copies.map(({ parent }) => parent).filter(canRun)),
     ]
       .map((one) => sentenceOf(one, context.words))
-      .concat(found.some(({ more }) => more.length > 0) ? [partialWarning] : []),
+      .concat(more.length > 0 ? [partialWarning] : []),
   }
 }
 

@@ -9,7 +9,10 @@ import {
   type Family,
 } from '@litebus/processing/internal'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
+import { itemsOf } from '../inbox-reads.ts'
 import type { Context } from '../options.ts'
+import { collect } from '../partitions/merge.ts'
+import { sumOf } from '../sum.ts'
 import { falloutOf } from './fallout.ts'
 import { askFamilies } from './family.ts'
 import { noteOnDenial } from './denial.ts'
@@ -39,17 +42,14 @@ export function relativesIn(context: Context, place: DeadLetterPlace, findings: 
       ...(await revivalOf(family, [...ids], isAlone)),
       store: family.store,
     }))
-    const members = found.flatMap((one) => one.members)
+    const members = collect(found, 'members')
     return { found, members, relatives: members.filter(({ id }) => !ids.has(id)) }
   }
   /** The finished steps of each job before its redrive. */
   const finished = new Map<string, number>()
   const finalFailures = async (letters: readonly DeadLetter[]): Promise<ReadonlySet<string>> => {
-    const final = new Set<string>()
-    for (const ids of portionsOf(idsOf(letters)))
-      for (const { item } of await context.store.work.browse('inbox', { ids }, { limit: ids.length }))
-        if (item.message.step?.activity === 'failedFinally') final.add(item.message.id)
-    return final
+    const messages = collect(await itemsOf(context, 'inbox', idsOf(letters)), 'message')
+    return new Set(messages.flatMap(({ id, step }) => (step?.activity === 'failedFinally' ? id : [])))
   }
   return {
     finalFailures,
@@ -65,7 +65,7 @@ export function relativesIn(context: Context, place: DeadLetterPlace, findings: 
       const { found, members, relatives } = await revive(letters, alone)
       const final = await finalFailures(letters)
       findings.notes.push(
-        ...revivalNotes({ members, links: found.flatMap(({ links }) => links) }, relatives),
+        ...revivalNotes({ members, links: collect(found, 'links') }, relatives),
         ...noteOn(
           'workflowsFailAgain',
           members.filter(({ id }) => final.has(id)),
@@ -152,8 +152,5 @@ async function overtakenCopyNotes(context: Context, letters: readonly DeadLetter
   const ids = letters.filter(({ orderingKey }) => orderingKey !== undefined).map(({ messageId }) => messageId)
   if (ids.length === 0) return []
   const counts = await inEachStore(context, ({ store }) => store.reruns.countOvertakenCopies(ids))
-  return noteOnCount(
-    'overtakenCopies',
-    counts.reduce((sum, one) => sum + one, 0),
-  )
+  return noteOnCount('overtakenCopies', sumOf(counts))
 }

@@ -14,6 +14,7 @@ import {
 } from '@litebus/processing/internal'
 import { note, noteOn, noteOnSteps, tally, type Note } from '../notes/note.ts'
 import { listed } from '../notes/describe.ts'
+import { collect } from '../partitions/merge.ts'
 
 /** Why a dead letter may not run, and what to do instead. */
 export function noteOnRefusal(refusal: Refusal): Note {
@@ -62,10 +63,7 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
       failures.filter(({ hasFailures }) => hasFailures === true),
     ),
     ...noteOnSteps('stepsStayFailed', final),
-    ...noteOnSteps(
-      'stepsAfterFailures',
-      final.flatMap(({ later }) => later),
-    ),
+    ...noteOnSteps('stepsAfterFailures', collect(final, 'later')),
     ...noteOnSteps(
       'resumableStepsAfterFailure',
       failures.flatMap(({ isOfWorkflow, later }) => (isOfWorkflow ? [] : later)),

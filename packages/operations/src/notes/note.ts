@@ -1,5 +1,6 @@
 /* What a plan has to say is data. `describe.ts` turns it into sentences, in the words of the tool that shows it. */
 import type { FamilyMember, WorkCount } from '@litebus/core/adapter'
+import { collect } from '../partitions/merge.ts'
 import type { ofChanges } from './of-changes.ts'
 import type { ofFamilies } from './of-families.ts'
 import type { ofReruns } from './of-reruns.ts'
@@ -60,11 +61,7 @@ export function noteOn(
 ): Note[] {
   const members = [...new Set(given)]
   const contracts = tally(members.map(({ contractName }) => contractName))
-  return noteOnIds(
-    code,
-    members.map(({ id }) => id),
-    values,
-  ).map((one) => ({ ...one, contracts }))
+  return noteOnIds(code, collect(members, 'id'), values).map((one) => ({ ...one, contracts }))
 }
 
 /** A note that counts steps or signals by name, unless there are none. */

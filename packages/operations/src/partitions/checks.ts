@@ -35,10 +35,13 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
     findings: await findProblems({ ...context, isPartition: true }),
     controls: await controlsOf(context.control).catch(() => undefined),
   }))
+  // Each partition has its own time for the same pause.
+  const keyOf = ({ problem, remedy }: Finding): string[] => [problem.replaceAll(/T[\d:.]+Z/gu, ''), remedy]
   const shared = mergeBy(
-    reports.map(({ name, findings }) => findings.map((finding) => ({ finding, names: [name] }))),
-    // Each partition has its own time for the same pause.
-    ({ finding }) => [finding.problem.replaceAll(/T[\d:.]+Z/gu, ''), finding.remedy],
+    reports.map(({ name, findings }) =>
+      findings.map((finding) => ({ finding, key: keyOf(finding), names: [name] })),
+    ),
+    ['key'],
     (a, b) => ({ ...a, names: [...a.names, ...b.names] }),
   )
   return [

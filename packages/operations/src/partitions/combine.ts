@@ -1,7 +1,7 @@
 import { OptionsError } from '@litebus/core'
 import { optionFaults, type RedriveAudit, type RedriveRecord } from '@litebus/core/adapter'
 import type { OperationsStorage, PartitionView } from '../storage.ts'
-import { fanOut, type FanOut, type Reach } from './fan-out.ts'
+import { fanOut, type Reach } from './fan-out.ts'
 import { lowest } from './merge.ts'
 import { combineStores, combineInboxes } from './messages.ts'
 import { combineQueries } from './queries.ts'
@@ -33,54 +33,39 @@ export function combinePartitions(
 export function combine(reach: Reach): OperationsStorage {
   const { home, stores } = reach.partitions
   const storages = fanOut(reach, (storage) => storage)
-  const queries = storages.to(({ operations }) => operations)
+  const queries = storages.to('operations')
   const audit = stores.get(home)?.redriveAudit
   return {
-    inbox: combineInboxes(storages.to(({ inbox }) => inbox)),
-    outbox: combineStores(
-      storages.to(({ outbox }) => outbox),
-      'outbox',
-    ),
-    control: combineControl(
-      storages.to(({ control }) => control),
-      home,
-    ),
-    subscriptions: combineSubscriptions(storages.to(({ subscriptions }) => subscriptions)),
+    inbox: combineInboxes(storages.to('inbox')),
+    outbox: combineStores(storages.to('outbox'), 'outbox'),
+    control: combineControl(storages.to('control'), home),
+    subscriptions: combineSubscriptions(storages.to('subscriptions')),
     operations: {
       ...combineQueries(queries),
-      work: combineWork(
-        queries.to(({ work }) => work),
-        home,
-      ),
-      replays: combineReplays(
-        queries.to(({ replays }) => replays),
-        reach.only,
-      ),
+      work: combineWork(queries.to('work'), home),
+      replays: combineReplays(queries.to('replays'), reach.only),
       ...(audit && { redrives: (range) => listAt(home, queries, (store) => store.redrives?.(range)) }),
     },
     timers: {
       state: async () =>
-        (await storages.to(({ timers }) => timers).read((timers) => timers.state())).reduce((a, b) => ({
+        (await storages.to('timers').read((timers) => timers.state())).reduce((a, b) => ({
           // By the latest clock, no stored message is from the future.
           now: Math.max(a.now, b.now),
           nextTimerAt: lowest([a, b], ({ nextTimerAt = Infinity }) => nextTimerAt)?.nextTimerAt,
           schedules: [...a.schedules, ...b.schedules],
         })),
     },
-    ...(audit && {
-      redriveAudit: auditAt(
-        storages.to(() => audit),
-        reach,
-      ),
-    }),
+    ...(audit && { redriveAudit: auditAt(audit, reach) }),
   }
 }
 
 /** Home has the redrive audit. Dead letters can be listed without it, but not changed. */
-function auditAt(audits: FanOut<RedriveAudit>, { partitions: { home }, isStrict }: Reach): RedriveAudit {
+function auditAt(ofHome: RedriveAudit, reach: Reach): RedriveAudit {
+  const { home } = reach.partitions
+  const audits = fanOut(reach, () => ofHome)
   const own = audits.within(home)
   const list = async <T>(read: (audit: RedriveAudit) => Promise<T[]>): Promise<T[]> =>
-    isStrict ? (await own.all(read)).flat() : listAt(home, audits, read)
+    reach.isStrict ? (await own.all(read)).flat() : listAt(home, audits, read)
   return {
     async append(records) {
       await own.all((audit) => audit.append(records))

@@ -20,7 +20,7 @@ export interface FanOut<TPort> {
   /** Makes a change wherever it can, and then rejects unless that was everywhere. */
   broadcast(ask: Ask<TPort, unknown>): Promise<void>
   /** The same for a member of the port. */
-  to<TNext>(pick: (port: TPort) => TNext): FanOut<TNext>
+  to<Name extends keyof TPort>(member: Name): FanOut<TPort[Name]>
   /** The same for one partition or, without a name, for all, whichever this one has. */
   within(partition: string | undefined): FanOut<TPort>
 }
@@ -79,9 +79,7 @@ export function fanOut<TPort>(reach: Reach, pick: (storage: SingleStorage) => TP
     all,
     read: (ask) => some(ask, () => true),
     find: async (ask) =>
-      (await some(ask, (answer) => answer !== undefined)).flatMap((answer) =>
-        answer === undefined ? [] : [answer],
-      ),
+      (await some(ask, (answer) => answer !== undefined)).filter((answer) => answer !== undefined),
     async broadcast(ask) {
       const { answers, missing } = await gather(
         (port, name) => ask(port, name).then(() => name),
@@ -92,7 +90,7 @@ export function fanOut<TPort>(reach: Reach, pick: (storage: SingleStorage) => TP
         `The change has reached ${answers.join(', ') || 'none'}: repeat it when all are available`,
       )
     },
-    to: (next) => fanOut(reach, (storage) => next(pick(storage))),
+    to: (member) => fanOut(reach, (storage) => pick(storage)[member]),
     within: (partition) => fanOut({ ...reach, only: partition }, pick),
   }
 }

@@ -9,15 +9,31 @@ export function lowest<T>(items: readonly T[], rank: (item: T) => number): T | u
   )
 }
 
-/** Joins lists, and combines the items that have the same key. By default, the first is kept. */
+/** Joins lists, and combines the items that agree in some fields or, without `fields`, in all. By default, the first is kept. */
 export function mergeBy<T>(
   lists: readonly (readonly T[])[],
-  keyOf: (item: T) => unknown,
+  fields?: readonly (keyof T)[],
   combine: (a: T, b: T) => T = (a) => a,
 ): T[] {
-  return [...Map.groupBy(lists.flat(), (item) => JSON.stringify(keyOf(item))).values()].map((items) =>
-    items.reduce(combine),
-  )
+  const keyOf = (item: T): string => JSON.stringify(fields?.map((name) => item[name]) ?? item)
+  return [...Map.groupBy(lists.flat(), keyOf).values()].map((items) => items.reduce(combine))
+}
+
+/** Like `mergeBy`, for items that are combined as by `added`. */
+export function sumBy<T extends object>(
+  lists: readonly (readonly T[])[],
+  fields: readonly (keyof T)[],
+  ...members: [sums: readonly Numeric<T>[], maxima?: readonly Numeric<T>[]]
+): T[] {
+  return mergeBy(lists, fields, (a, b) => added(a, b, ...members))
+}
+
+/** One member of several results, such as those of each store, as one list. */
+export function collect<T, Name extends keyof T>(
+  results: readonly T[],
+  name: Name,
+): FlatArray<T[Name][], 1>[] {
+  return results.map((one) => one[name]).flat()
 }
 
 type Numeric<T> = { [K in keyof T]-?: T[K] extends number | undefined ? K : never }[keyof T]
@@ -50,11 +66,7 @@ export function addStatusCounts(a: StatusCounts, b: StatusCounts): StatusCounts 
 
 /** The largest sums of counts by name. */
 export function largestCounts(lists: readonly (readonly WorkCount[])[], limit?: number): WorkCount[] {
-  return mergeBy(
-    lists,
-    ({ name }) => name,
-    (a, b) => added(a, b, ['count']),
-  )
+  return sumBy(lists, ['name'], ['count'])
     .sort((a, b) => b.count - a.count)
     .slice(0, limit)
 }

@@ -3,9 +3,10 @@ import type { Axis, DeadLetterCount, DeadLetterReader, SagaStore } from '@litebu
 import { readPurge, readRequeue } from '@litebus/core/internal'
 import { invalidCursor } from '../pages.ts'
 import type { OperationsStorage } from '../storage.ts'
+import { sumOf } from '../sum.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged, timeOfId } from './lists.ts'
-import { added, addStatusCounts, earlier, labelled, later, lowest, mergeBy } from './merge.ts'
+import { added, addStatusCounts, collect, earlier, labelled, later, lowest, mergeBy, sumBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
 
 type Inbox = OperationsStorage['inbox']
@@ -19,13 +20,8 @@ export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
     output: {
       async read(cursors, limits) {
         const pages = await inboxes.read(({ output }) => output.read(cursors, limits))
-        return cursors.map(
-          (_, n) =>
-            pages.map((ofOne) => ofOne[n]).find((page) => page?.entries.length) ?? {
-              entries: [],
-              hasMore: false,
-            },
-        )
+        const empty = { entries: [], hasMore: false }
+        return cursors.map((_, n) => collect(pages, n).find((page) => page.entries.length > 0) ?? empty)
       },
     },
     limits: {
@@ -38,17 +34,13 @@ export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
       },
       ticketOf: async (id, step) =>
         (await inboxes.read(({ limits }) => limits.ticketOf(id, step))).find(Boolean),
-      countTickets: async (group, limit) =>
-        Math.min(
-          limit,
-          (await inboxes.read(({ limits }) => limits.countTickets(group, limit))).reduce(
-            (sum, count) => sum + count,
-            0,
-          ),
-        ),
+      async countTickets(group, limit) {
+        const counts = await inboxes.read(({ limits }) => limits.countTickets(group, limit))
+        return Math.min(limit, sumOf(counts))
+      },
     },
     steps: { read: async (id) => (await inboxes.read(({ steps }) => steps.read(id))).flat() },
-    sagas: combineSagas(inboxes.to(({ sagas }) => sagas)),
+    sagas: combineSagas(inboxes.to('sagas')),
   }
 }
 
@@ -78,7 +70,7 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
         .ports()
         .map((store) => store.explainError(error))
         .find(Boolean),
-    deadLetters: combineDeadLetters(stores.to(({ deadLetters }) => deadLetters)),
+    deadLetters: combineDeadLetters(stores.to('deadLetters')),
     get: async (id) => lowest(await stores.find((store) => store.get(id)), newestFirst),
     // The partitions follow each other. A cursor is the name of one, and the cursor within it.
     async query({ after = `${String(stores.names[0])}:`, ...query }, options) {
@@ -120,12 +112,8 @@ function combineSagas(sagas: FanOut<Inbox['sagas']>): Inbox['sagas'] {
     (filter, range) =>
       readMerged(sagas, range, { read: (store, part) => store[method](filter, part), rank: timeOfId })
   return {
-    async read(key) {
-      const found = await sagas.find((store, name) =>
-        store.read(key).then((record) => record && labelled(record, name)),
-      )
-      return found[0]
-    },
+    read: async (key) =>
+      (await sagas.find((store, name) => store.read(key).then((one) => one && labelled(one, name))))[0],
     list: list('list'),
     listStuck: list('listStuck'),
     jobIdsOf: async (id, limit) => (await sagas.read(async (store) => store.jobIdsOf(id, limit))).flat(),
@@ -136,11 +124,7 @@ function combineDeadLetters(readers: FanOut<DeadLetterReader>): DeadLetterReader
   return {
     async count(search, options) {
       const counts = await readers.read((reader) => reader.count(search, options))
-      return mergeBy(
-        counts,
-        ({ contractName, group, category, code }) => [contractName, group, category, code],
-        addCounts,
-      ).map((count) => ({
+      return mergeBy(counts, ['contractName', 'group', 'category', 'code'], addCounts).map((count) => ({
         ...count,
         errors: count.errors.slice(0, options.maxErrors),
       }))
@@ -167,11 +151,7 @@ function combineDeadLetters(readers: FanOut<DeadLetterReader>): DeadLetterReader
 }
 
 function addCounts(a: DeadLetterCount, b: DeadLetterCount): DeadLetterCount {
-  const errors = mergeBy(
-    [a.errors, b.errors],
-    ({ text }) => text,
-    (one, other) => added(one, other, ['count']),
-  )
+  const errors = sumBy([a.errors, b.errors], ['text'], ['count'])
   return {
     ...added(a, b, ['count'], ['attempts']),
     oldest: earlier(a.oldest, b.oldest),

@@ -1,4 +1,5 @@
 import type { LiveInstance, OperationsStore } from '@litebus/core/adapter'
+import type { OperationsStorage } from '../storage.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged } from './lists.ts'
 import { added, labelled, later, mergeBy } from './merge.ts'
@@ -6,7 +7,7 @@ import { added, labelled, later, mergeBy } from './merge.ts'
 /** The queries of partitions as one. */
 export function combineQueries(
   stores: FanOut<OperationsStore>,
-): Omit<OperationsStore, 'work' | 'replays' | 'reruns' | 'families' | 'oldestPayloadAgeMs'> {
+): Omit<OperationsStorage['operations'], 'work' | 'replays'> {
   return {
     async awaitStandby() {
       await stores.read(async (store) => store.awaitStandby?.())
@@ -18,7 +19,6 @@ export function combineQueries(
       }),
     narrowsSearch: async (search) =>
       (await stores.read(async (store) => store.narrowsSearch?.(search))).includes(true),
-    waitsFor: async (axis, id) => (await stores.read((store) => store.waitsFor(axis, id))).find(Boolean),
     blockedKeys: (axis, range) =>
       readMerged(stores, range, {
         read: (store, part) => store.blockedKeys(axis, part),
@@ -26,14 +26,10 @@ export function combineQueries(
         label: (key, partition) => ({ ...key, blockedBy: labelled(key.blockedBy, partition) }),
       }),
     backlogs: async (axis) =>
-      mergeBy(
-        await stores.read((store) => store.backlogs(axis)),
-        ({ group }) => group,
-        (a, b) => ({
-          ...added(a, b, ['due']),
-          hasProcessor: a.hasProcessor || b.hasProcessor,
-        }),
-      ),
+      mergeBy(await stores.read((store) => store.backlogs(axis)), ['group'], (a, b) => ({
+        ...added(a, b, ['due']),
+        hasProcessor: a.hasProcessor || b.hasProcessor,
+      })),
     async activity(axis, windowMs, intervals) {
       const read = (ms: number) => stores.read((store) => store.activity(axis, ms, intervals))
       const asked = await read(windowMs)
@@ -45,8 +41,7 @@ export function combineQueries(
         cohorts: [...a.cohorts, ...b.cohorts],
       }))
     },
-    instances: async () =>
-      mergeBy(await stores.read((store) => store.instances()), ({ id }) => id, addReports),
+    instances: async () => mergeBy(await stores.read((store) => store.instances()), ['id'], addReports),
     timers: (key, range, withVersions) =>
       readMerged(stores, range, {
         read: (store, part) => store.timers(key, part, withVersions),
@@ -57,8 +52,7 @@ export function combineQueries(
 
 /** A bus reports to each partition what it does there. It has paused a group once it has done so in all that run it. */
 function addReports(a: LiveInstance, b: LiveInstance): LiveInstance {
-  const union = <T>(one: readonly T[] = [], other: readonly T[] = []): T[] =>
-    mergeBy([one, other], (item) => item)
+  const union = <T>(one: readonly T[] = [], other: readonly T[] = []): T[] => mergeBy([one, other])
   const isRunning = (group: string): boolean =>
     [a, b].some(
       ({ groups = [], pausedGroups = [] }) => groups.includes(group) && !pausedGroups.includes(group),

@@ -2,7 +2,7 @@ import type { Replay, ReplaySpan, ReplayStore, ReplaySurvey } from '@litebus/cor
 import { definedOptions } from '@litebus/core/internal'
 import type { FanOut } from './fan-out.ts'
 import { readMerged, timeOfId } from './lists.ts'
-import { added, earlier, later, mergeBy } from './merge.ts'
+import { added, earlier, later, mergeBy, sumBy } from './merge.ts'
 
 /** Stores keep a filter as it is, so it also records that a replay is confined to one partition. */
 type ConfinedFilter = Replay['filter'] & { readonly partitions?: readonly [string] }
@@ -67,13 +67,9 @@ function addReplays(a: Replay, b: Replay): Replay {
 function addSurveys(a: ReplaySurvey, b: ReplaySurvey): ReplaySurvey {
   return definedOptions<ReplaySurvey>({
     omitted: either(a.omitted, b.omitted, (...lists) =>
-      mergeBy(
-        lists,
-        ({ contractName, receiver, isSuperseded }) => [contractName, receiver, isSuperseded],
-        (one, other) => added(one, other, ['count']),
-      ),
+      sumBy(lists, ['contractName', 'receiver', 'isSuperseded'], ['count']),
     ),
-    keyedContracts: either(a.keyedContracts, b.keyedContracts, (...lists) => mergeBy(lists, String)),
+    keyedContracts: either(a.keyedContracts, b.keyedContracts, (...lists) => mergeBy(lists)),
     retained: either(a.retained, b.retained, addSpans),
     deleted: either(a.deleted, b.deleted, addSpans),
     recordedSince: either(a.recordedSince, b.recordedSince, earlier),

@@ -6,14 +6,14 @@ import type { OperationsStorage } from '../storage.ts'
 
 /** A pause or limit is listed if any partition has it. The history is that of home. */
 export function combineControl(logs: FanOut<ControlLog>, home: string): OperationsStorage['control'] {
-  const limits = logs.to((log) => log.limits)
+  const limits = logs.to('limits')
   return {
     record: (change) => logs.within(undefined).broadcast((log) => log.record(change)),
-    pauses: async () => mergeBy(await logs.read((log) => log.pauses()), ({ group }) => group),
+    pauses: async () => mergeBy(await logs.read((log) => log.pauses()), ['group']),
     history: (range) => listAt(home, logs, (log) => log.history(range)),
     limits: {
       record: (...given) => limits.within(undefined).broadcast((log) => log.record(...given)),
-      current: async () => mergeBy(await limits.read((log) => log.current()), ({ group }) => group),
+      current: async () => mergeBy(await limits.read((log) => log.current()), ['group']),
       history: (range) => listAt(home, limits, (log) => log.history(range)),
     },
   }
@@ -34,16 +34,13 @@ export async function listAt<TPort, T>(
 
 /** The subscriptions of all partitions, and the latest note of each fact. */
 export function combineSubscriptions(stores: FanOut<SubscriptionStore>): OperationsStorage['subscriptions'] {
-  const notes: FanOut<StreamNotes> = stores.to(({ streams }) => streams)
+  const notes: FanOut<StreamNotes> = stores.to('streams')
   return {
-    list: async () =>
-      mergeBy(await stores.read((store) => store.list()), ({ contract, group }) => [contract, group]),
+    list: async () => mergeBy(await stores.read((store) => store.list()), ['contract', 'group']),
     streams: {
       list: async () =>
-        mergeBy(
-          await notes.read((store) => store.list()),
-          ({ stream, fact }) => [stream, fact],
-          (a, b) => (a.ageMs <= b.ageMs ? a : b),
+        mergeBy(await notes.read((store) => store.list()), ['stream', 'fact'], (a, b) =>
+          a.ageMs <= b.ageMs ? a : b,
         ),
       set: (note) => notes.within(undefined).broadcast((store) => store.set(note)),
     },

@@ -3,7 +3,7 @@ import { selectedIn, sumOfEffects } from '@litebus/core/internal'
 import { combineErasure } from './erasure.ts'
 import type { FanOut } from './fan-out.ts'
 import { readMerged, readMergedPart, timeOfId } from './lists.ts'
-import { added, labelled, largestCounts, mergeBy } from './merge.ts'
+import { added, labelled, largestCounts, mergeBy, sumBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
 import type { OperationsStorage } from '../storage.ts'
 
@@ -45,19 +45,15 @@ export function combineWork(
     countRetryingSteps: async () =>
       (await stores.read((store) => store.countRetryingSteps())).reduce((a, b) => a + b, 0),
     loads: async (axis) =>
-      mergeBy(
-        await stores.read((store) => store.loads(axis)),
-        ({ group }) => group,
-        (a, b) => ({
-          ...added(a, b, ['awaiting', 'leased', 'retryScheduled'], ['oldestAgeMs']),
-          tenants: largestCounts([a.tenants, b.tenants], 5),
-        }),
-      ),
+      mergeBy(await stores.read((store) => store.loads(axis)), ['group'], (a, b) => ({
+        ...added(a, b, ['awaiting', 'leased', 'retryScheduled'], ['oldestAgeMs']),
+        tenants: largestCounts([a.tenants, b.tenants], 5),
+      })),
     stepLoads: async () =>
-      mergeBy(
+      sumBy(
         await stores.read((store) => store.stepLoads()),
-        ({ contract, step, state, isRetrying }) => [contract, step, state, isRetrying],
-        (a, b) => added(a, b, ['count']),
+        ['contract', 'step', 'state', 'isRetrying'],
+        ['count'],
       ),
     attempted: (axis, filter, range) =>
       readMergedPart(stores, range, {
@@ -70,12 +66,12 @@ export function combineWork(
         rank: () => 0,
         label: labelItem,
       }),
-    front: async (axis) =>
-      (
-        await stores.read(async (store, name) =>
-          (await store.front(axis)).map((item) => labelItem(item, name)),
-        )
-      ).flat(),
+    async front(axis) {
+      const fronts = await stores.read(async (store, name) =>
+        (await store.front(axis)).map((item) => labelItem(item, name)),
+      )
+      return fronts.flat()
+    },
     firedTimers: async (key) =>
       (await stores.read((store) => store.firedTimers(key))).flat().sort().reverse().slice(0, 100),
     async preview(change) {
@@ -119,27 +115,22 @@ export function combineWork(
         rank: newestFirst,
       }),
     async effectsOf(actionId) {
-      const found = (await stores.all((store) => store.effectsOf(actionId))).filter(
-        (one) => one !== undefined,
-      )
-      return found.length === 0 ? undefined : sumOfEffects(found)
+      const found = await stores.all((store) => store.effectsOf(actionId))
+      return found.some(Boolean) ? sumOfEffects(found.map((one) => one ?? {})) : undefined
     },
     changedBy: async (actionId) => (await stores.all((store) => store.changedBy(actionId))).flat(),
     originalBody: async (axis, id) =>
       (await stores.read((store) => store.originalBody(axis, id))).find(Boolean),
-    history: async (axis, window) =>
-      mergeBy(
-        await stores.read((store) => store.history(axis, window)),
-        ({ at }) => at,
-        (a, b) => added(a, b, ['succeeded', 'deadLettered', 'cancelled', 'backlog'], ['oldestAgeMs']),
-      ).sort((a, b) => a.at.getTime() - b.at.getTime()),
+    async history(axis, window) {
+      const points = await stores.read((store) => store.history(axis, window))
+      const sums = ['succeeded', 'deadLettered', 'cancelled', 'backlog'] as const
+      return sumBy(points, ['at'], sums, ['oldestAgeMs']).sort((a, b) => a.at.getTime() - b.at.getTime())
+    },
     throughput: async (axis) => largestCounts(await stores.read((store) => store.throughput(axis))),
-    timings: async (axis, windowMs) =>
-      mergeBy(
-        await stores.read((store) => store.timings(axis, windowMs)),
-        ({ name }) => name,
-        (a, b) => added(a, b, ['count', 'waitMs', 'runMs', 'attempts'], ['maxRunMs']),
-      ),
+    async timings(axis, windowMs) {
+      const timings = await stores.read((store) => store.timings(axis, windowMs))
+      return sumBy(timings, ['name'], ['count', 'waitMs', 'runMs', 'attempts'], ['maxRunMs'])
+    },
     pastFailures: (axis, id, range) =>
       readMerged(stores, range, {
         read: (store, part) => store.pastFailures(axis, id, part),

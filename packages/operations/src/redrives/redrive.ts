@@ -1,7 +1,6 @@
 /* The action `redrive`. It keeps the stages and the audit of `@litebus/redrive`, which reads its dead letters through the selection. */
-import type { Effects } from '@litebus/core/adapter'
-import { contractOfScope, defaultGroup, definedOptions, pauseOf, sumOfEffects } from '@litebus/core/internal'
-import { describePause } from '@litebus/processing/internal'
+import type { Axis, Effects } from '@litebus/core/adapter'
+import { defaultGroup, definedOptions, sumOfEffects } from '@litebus/core/internal'
 import type { GroupReport, RedrivePace, RedrivePlan, RedriveRequest } from '@litebus/redrive'
 import { requestDefaults } from '@litebus/redrive/internal'
 import { requireSelection } from '../actions/changes.ts'
@@ -11,6 +10,8 @@ import { readRequest } from '../arguments.ts'
 import { withSelection } from '../audit.ts'
 import { note, noteOnCount, noteOnIds, type Note } from '../notes/note.ts'
 import type { Context } from '../options.ts'
+import { mergeBy } from '../partitions/merge.ts'
+import { describePauses } from '../workers.ts'
 import { readUsers } from './guard.ts'
 import { openRedrive, type OpenRedrive } from './places.ts'
 
@@ -18,11 +19,8 @@ const approvalMs = 3_600_000
 
 /** Drafts the redrive of a selection. */
 export async function draftRedrive(context: Context, given: RedriveSelection, terms: Terms): Promise<Draft> {
-  const { axis, alone, maxRedrives, stages, ratePerSecond, maxFailures, watchMs, ...fields } = readRequest(
-    'redrive',
-    given,
-  )
-  const { action, ...named } = fields as typeof fields & { readonly action: string }
+  const request = readRequest('redrive', given) as RedriveSelection & { action: string; axis: Axis }
+  const { action, axis, alone, maxRedrives, stages, ratePerSecond, maxFailures, watchMs, ...named } = request
   requireSelection(action, named)
   const { ids } = named
   const selection = {
@@ -58,14 +56,10 @@ export async function draftRedrive(context: Context, given: RedriveSelection, te
     async perform({ approval: { actor: approver, reason }, signal, report }) {
       if (terms.left <= 0) return {}
       const causes = new Map<string, GroupReport>()
+      const pace = definedOptions<RedrivePace>({ stages, ratePerSecond, maxFailures, watchMs })
       const options = {
-        ...definedOptions<RedrivePace & { signal?: AbortSignal }>({
-          stages,
-          ratePerSecond,
-          maxFailures,
-          watchMs,
-          signal,
-        }),
+        ...pace,
+        ...(signal && { signal }),
         approval: { approver, reason, scope: [axis], expiresAt: new Date(context.clock.now() + approvalMs) },
         onProgress(cause: GroupReport) {
           const all = [...causes.set(cause.groupId, cause).values()]
@@ -86,21 +80,15 @@ function omissionsOf(
 ): Note[] {
   const ofParents = refused.flatMap(({ code, letter: { messageId: id } }) => {
     const refusal = code === 'parent' ? refusals.get(id) : undefined
-    return refusal ? { id, refusal } : []
+    return refusal ? { ids: [id], refusal } : []
   })
   return [
     ...noteOnCount('notDeadLetters', unmatchedIds.length),
     ...noteOnCount('skipped', skippedCount),
     ...noteOnCount('redrivenOften', refusedCounts.redrivenOften ?? 0),
     ...noteOnCount('failedAgain', refusedCounts.failedAgain ?? 0),
-    ...[...Map.groupBy(ofParents, ({ refusal }) => JSON.stringify(refusal)).values()].flatMap((alike) =>
-      alike.slice(0, 1).flatMap(({ refusal }) =>
-        noteOnIds(
-          refusal.code,
-          alike.map(({ id }) => id),
-          refusal.values,
-        ),
-      ),
+    ...mergeBy([ofParents], ['refusal'], (a, b) => ({ ...a, ids: [...a.ids, ...b.ids] })).flatMap(
+      ({ refusal, ids }) => noteOnIds(refusal.code, ids, refusal.values),
     ),
     ...noteOnCount('relativesRefuse', (refusedCounts.parent ?? 0) - ofParents.length),
   ]
@@ -118,13 +106,8 @@ export async function readRedriven({ audit }: Context, redriveId: string): Promi
 export async function noteOnPauses({ control }: Context, { groups, request }: RedrivePlan): Promise<Note[]> {
   const inInbox = groups.filter(({ place }) => place === 'inbox')
   if (request.forPurge === true || inInbox.length === 0) return []
-  // A role that was created for an earlier schema may redrive, but cannot read the pauses.
+  // A role may be allowed to redrive, but not to read the pauses.
   const pauses = await control.pauses().catch(() => [])
-  const applying = new Set(
-    inInbox.flatMap(
-      ({ handlerGroup = defaultGroup, contract }) =>
-        pauseOf(pauses, handlerGroup) ?? pauses.filter(({ group }) => contractOfScope(group) === contract),
-    ),
-  )
-  return [...applying].map((pause) => note('willWait', { pause: describePause(pause) }))
+  const messages = inInbox.map(({ handlerGroup: group = defaultGroup, contract }) => ({ group, contract }))
+  return describePauses(pauses, messages).map((pause) => note('willWait', { pause }))
 }

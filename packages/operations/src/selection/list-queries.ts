@@ -1,7 +1,7 @@
-import { InvalidOperationError } from '@litebus/core'
 import type { Axis, BoundedCount } from '@litebus/core/adapter'
-import { isUuid } from '@litebus/core/internal'
+import { definedOptions, isUuid } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
+import { lacksPayloads } from '../hidden-errors.ts'
 import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import type { MessageSelection, WithContract } from '../service-types.ts'
@@ -48,18 +48,13 @@ export function createListQueries(context: Context): ListQueries {
       }
     },
     async payloadStarts(givenAxis, given) {
-      if (context.hideErrorTexts === true)
-        throw new InvalidOperationError(
-          'expected the permission for payloads to read them, found hideErrorTexts',
-        )
+      if (context.hideErrorTexts === true) throw lacksPayloads('read them')
       if (given.length === 0) return []
       const { axis, ids } = readRequest('selection', { axis: givenAxis, ids: given })
-      const read = async (one: Context, partition?: string): Promise<PayloadStart[]> =>
-        (await readStarts(one, axis, ids)).map(({ id, body }) => ({
-          id,
-          ...(partition !== undefined && { partition }),
-          bytes: body,
-        }))
+      const read = (one: Context, partition?: string): Promise<PayloadStart[]> =>
+        readStarts(one, axis, ids).then((starts) =>
+          starts.map(({ id, body: bytes }) => definedOptions<PayloadStart>({ id, partition, bytes })),
+        )
       return (await context.partitioned?.each.read(read))?.flat() ?? read(context)
     },
   }

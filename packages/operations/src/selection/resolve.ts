@@ -7,6 +7,7 @@ import type { Context } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import type { MessageSelection } from '../service-types.ts'
 import type { Loose, State } from './criteria.ts'
+import { entriesOf, textFields, timeFields } from './fields.ts'
 
 /** A validated selection. */
 export type Selection = Loose<MessageSelection>
@@ -37,7 +38,7 @@ export async function resolveSelection(
   const states = [...new Set(named.map((state) => (state === 'cancelled' ? 'parked' : state)))]
   return {
     ...Object.fromEntries(storedFields.map((name) => [name, selection[name]])),
-    ...{ ids, outcome, error, why, activity, payload },
+    ...{ ids, outcome, why, activity, payload },
     state: states.length > 1 ? states : states[0],
     parked: hasFailed === hasCancelled ? undefined : hasFailed ? 'failed' : 'cancelled',
     idempotencyKeys:
@@ -48,20 +49,10 @@ export async function resolveSelection(
   }
 }
 
-const storedFields = [
-  ...[
-    'group',
-    'contract',
-    'tenant',
-    'orderingKey',
-    'correlationId',
-    'causationId',
-    'sourceId',
-    'step',
-    'encryptionKey',
-  ],
-  ...['from', 'before', 'handledFrom', 'handledBefore'],
-] as readonly (keyof Selection & keyof WorkFilter)[]
+/** The fields that a store applies as they are given. */
+const storedFields = [...entriesOf(textFields), ...entriesOf(timeFields)]
+  .map(([name]) => name)
+  .filter((name) => name !== 'idempotencyKey' && name !== 'cause')
 
 /** The states in which the messages of a selector can be. Undefined for any. */
 export function statesOf({ state, ids, outcome }: WorkFilter): readonly MessageState[] | undefined {

@@ -1,8 +1,8 @@
 /* Fields are compared here, since a store can neither decrypt a body nor assume that it is JSON. */
 import { Buffer } from 'node:buffer'
-import { InvalidOperationError } from '@litebus/core'
-import type { Axis, ScannedPayload, WorkFilter, WorkItem } from '@litebus/core/adapter'
+import type { Axis, Mutable, ScannedPayload, WorkFilter, WorkItem } from '@litebus/core/adapter'
 import { sqlRequests, payloadOf, splitNotes } from '@litebus/core/internal'
+import { lacksPayloads } from '../hidden-errors.ts'
 import type { Context } from '../options.ts'
 import { decodeCursor, encodeCursor } from '../pages.ts'
 import type { Page, PageRequest, PayloadCoverage } from '../types.ts'
@@ -28,16 +28,9 @@ export async function searchPayloads(
 ): Promise<Page<WorkItem>> {
   const { work, clock } = context
   // The matches would reveal the payloads.
-  if (context.hideErrorTexts === true)
-    throw new InvalidOperationError(
-      'expected the permission for payloads to search them, found hideErrorTexts: select by key or id instead',
-    )
+  if (context.hideErrorTexts === true) throw lacksPayloads('search them', 'select by key or id')
   const deadline = clock.monotonic() + budgetMs
-  const coverage: { -readonly [Name in keyof PayloadCoverage]: PayloadCoverage[Name] } = {
-    examined: 0,
-    expired: 0,
-    unreadable: 0,
-  }
+  const coverage: Mutable<PayloadCoverage> = { examined: 0, expired: 0, unreadable: 0 }
   const hits: (readonly [id: string, partition: string | undefined])[] = []
   const isOver = (): boolean => hits.length === limit || clock.monotonic() > deadline
   let after = cursor === undefined ? undefined : (decodeCursor(cursor, 1)[0] ?? undefined)

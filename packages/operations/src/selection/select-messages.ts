@@ -18,9 +18,10 @@ import type { Context } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
 import { inEachStore } from '../partitions/each-store.ts'
-import { largestCounts } from '../partitions/merge.ts'
+import { collect, largestCounts } from '../partitions/merge.ts'
 import type { ExplainedMessage } from '../service-types.ts'
 import { stepFailureOf } from '../steps.ts'
+import { sumOf } from '../sum.ts'
 import type { Page, PageRequest } from '../types.ts'
 import { currentStepIdOf } from '../workflows/step-ids.ts'
 import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
@@ -34,25 +35,22 @@ const maxIds = 500_000
 /** The rows that a bounded count loads, if the store cannot count them. */
 const maxExamined = 1000
 
-function needsScan({
-  from,
-  before,
-  handledFrom,
-  handledBefore,
-  encryptionKey,
-  step,
-  outcome,
-  ...others
-}: Selector): boolean {
+/** The criteria that are checked again here. */
+const rechecked = [
+  'from',
+  'before',
+  'handledFrom',
+  'handledBefore',
+  'encryptionKey',
+  'step',
+  'outcome',
+] as const
+
+function needsScan(selector: Selector): boolean {
   return (
-    (from ??
-      before ??
-      handledFrom ??
-      handledBefore ??
-      encryptionKey ??
-      step ??
-      outcome ??
-      others.activity) !== undefined || isBeyondStore(others)
+    rechecked.some((name) => selector[name] !== undefined) ||
+    selector.activity !== undefined ||
+    isBeyondStore(selector)
   )
 }
 
@@ -94,11 +92,7 @@ function withoutQueueScan(context: Context, situation: Situation): Situation {
   }
   return {
     ...situation,
-    hasProcessor(axis, group) {
-      const answer = answers.get(`${axis} ${group}`) ?? ask(axis, group)
-      answers.set(`${axis} ${group}`, answer)
-      return answer
-    },
+    hasProcessor: (axis, group) => answers.getOrInsertComputed(`${axis} ${group}`, () => ask(axis, group)),
   }
 }
 
@@ -108,8 +102,9 @@ async function listItems(
   axis: Axis,
   criteria: Selector,
   { mayStopEarly, ...request }: PageRequest & { readonly limit: number; readonly mayStopEarly?: true },
-  situation: Situation,
+  known?: Situation,
 ): Promise<Page<WorkItem>> {
+  const situation = known ?? (await readSituation(context))
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     ((criteria.activity === undefined || isRetryingStep(item.message)) &&
@@ -149,13 +144,7 @@ export async function* scan(
   const end = (await context.timers.state()).now + 1
   const before = new Date(Math.min(criteria.before?.getTime() ?? end, end))
   do {
-    const page = await listItems(
-      context,
-      axis,
-      { ...criteria, before },
-      { limit: 500, after },
-      await readSituation(context),
-    )
+    const page = await listItems(context, axis, { ...criteria, before }, { limit: 500, after })
     yield { ...page, items: page.items.map(({ message }) => message) }
     after = page.next
   } while (after !== undefined)
@@ -223,14 +212,7 @@ export async function countSome(
   const ids = rows.slice(0, maxExamined).map(({ item }) => item.message.id)
   const isExact = rows.length <= maxExamined
   if (ids.length === 0 || !needsScan(criteria)) return { count: ids.length, isExact }
-  const situation = await readSituation(context)
-  const { items, next } = await listItems(
-    context,
-    axis,
-    { ...criteria, ids },
-    { limit: ids.length + 1 },
-    situation,
-  )
+  const { items, next } = await listItems(context, axis, { ...criteria, ids }, { limit: ids.length + 1 })
   return { count: items.length, isExact: isExact && next === undefined }
 }
 
@@ -257,12 +239,7 @@ export async function filtersOf(
   if (!needsScan(criteria) && accepts === undefined) {
     const counts = await context.work.count(change.axis, criteria, 'state')
     const states = plannedStates(criteria, new Set(counts.map(({ name }) => name)))
-    return {
-      filters: [criteria],
-      count: counts.reduce((sum, { count }) => sum + count, 0),
-      omitted: [],
-      states,
-    }
+    return { filters: [criteria], count: sumOf(collect(counts, 'count')), omitted: [], states }
   }
   const found = new Set<string>()
   const selected = await selectBy(context, change.axis, criteria, (message) => {
@@ -336,8 +313,7 @@ async function selectBy(
 
 /** Names what some selections have left out. */
 export function noteOnUnselected(all: readonly Omit<Selected, 'batches'>[]): Note[] {
-  const sum = (name: Exclude<keyof Selected, 'batches'>): number =>
-    all.reduce((total, one) => total + one[name], 0)
+  const sum = (name: Exclude<keyof Selected, 'batches'>): number => sumOf(collect(all, name))
   return [
     ...noteOnGaps({ expired: sum('expired'), unreadable: sum('unreadable') }),
     ...noteOnCount('inBackoff', sum('inBackoff')),

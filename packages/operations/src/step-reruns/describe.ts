@@ -6,7 +6,7 @@ import {
   warnOfRenewedFailures,
   warnOfRepeatedEffects,
 } from '../families/uncertain-steps.ts'
-import { mergeBy } from '../partitions/merge.ts'
+import { collect, sumBy } from '../partitions/merge.ts'
 import { noteOnUnseen } from '../rerun-sends.ts'
 import { noteOnUnselected } from '../selection/select-messages.ts'
 import { isRenewed } from './rewind.ts'
@@ -21,16 +21,11 @@ export function summarize(
   request: StepRerunRequest,
 ): Required<Pick<ActionPlan, 'steps' | 'sent' | 'notes' | 'omitted'>> {
   const { sends = [] } = request
-  const rewinds = plans.flatMap((plan) => plan.rewinds)
+  const rewinds = collect(plans, 'rewinds')
   const sources = rewinds.map(({ rewind }) => rewind.source)
-  const steps = rewinds.flatMap((one) => one.steps)
-  const removed = rewinds.flatMap((one) => one.removed)
-  const add = <T extends WorkCount>(a: T, b: T): T => ({ ...a, count: a.count + b.count })
-  const sent = mergeBy(
-    plans.map((plan) => plan.sent),
-    ({ name }) => name,
-    add,
-  )
+  const steps = collect(rewinds, 'steps')
+  const removed = collect(rewinds, 'removed')
+  const sent = sumBy([collect(plans, 'sent')], ['name'], ['count'])
   const having = (fate: PlannedStep['fate'], kind?: PlannedStep['kind']) =>
     steps.filter((one) => one.fate === fate && one.kind === (kind ?? one.kind))
   const withId = <T extends { readonly name: string }>(isNew: boolean, some: readonly T[]): T[] =>
@@ -45,11 +40,7 @@ export function summarize(
     ...noteOnUnseen(sends, sent),
   ]
   return {
-    steps: mergeBy(
-      [steps.map((one) => ({ ...one, count: 1 }))],
-      ({ name, kind, fate }) => [name, kind, fate],
-      add,
-    ),
+    steps: sumBy([steps.map((one) => ({ ...one, count: 1 }))], ['name', 'kind', 'fate'], ['count']),
     sent,
     notes: [
       ...(rewinds.length > 0 ? ofSends : []),
@@ -66,14 +57,8 @@ export function summarize(
       ),
       ...noteOnRepeatedWrites(removed),
       ...warnOfRenewedFailures(withId(true, removed)),
-      ...noteOnSteps(
-        'deletedStepsRenewed',
-        rewinds.flatMap(({ renewedAgain }) => renewedAgain),
-      ),
-      ...noteOnSteps(
-        'compensations',
-        rewinds.flatMap(({ compensations }) => compensations),
-      ),
+      ...noteOnSteps('deletedStepsRenewed', collect(rewinds, 'renewedAgain')),
+      ...noteOnSteps('compensations', collect(rewinds, 'compensations')),
       ...warnOfWithheldCompensations(rewinds, sent, sends),
       ...noteOn(
         'cancellationUndone',
@@ -85,32 +70,20 @@ export function summarize(
       ...noteOnSteps('newChildren', having('repeats', 'children')),
       ...noteOnSteps('childrenReread', having('rereads')),
       ...noteOnSteps('stepsStay', having('stays')),
-      ...noteOn(
-        'childrenRedriven',
-        rewinds.flatMap(({ revived }) => revived),
-      ),
-      ...noteOn(
-        'childrenEnded',
-        rewinds.flatMap(({ cancelled }) => cancelled),
-      ),
-      ...noteOn(
-        'parentsKeepOutcome',
-        plans.flatMap(({ parents }) => parents),
-      ),
+      ...noteOn('childrenRedriven', collect(rewinds, 'revived')),
+      ...noteOn('childrenEnded', collect(rewinds, 'cancelled')),
+      ...noteOn('parentsKeepOutcome', collect(plans, 'parents')),
       ...noteOn(
         'workflowsAfterNewer',
         rewinds.flatMap(({ isOvertaken, rewind }) => (isOvertaken ? rewind.source : [])),
       ),
     ],
     omitted: [
-      ...noteOnCodes(plans.flatMap((plan) => plan.omitted)),
+      ...noteOnCodes(collect(plans, 'omitted')),
       ...(['repeated', 'partlyRenewed'] as const).flatMap((code) =>
-        noteOnIds(
-          code,
-          plans.flatMap(({ repeatedIds }) => repeatedIds[code]),
-        ),
+        noteOnIds(code, collect(collect(plans, 'repeatedIds'), code)),
       ),
-      ...noteOnUnselected(plans.flatMap(({ unselected }) => unselected)),
+      ...noteOnUnselected(collect(plans, 'unselected')),
     ],
   }
 }

@@ -3,6 +3,7 @@
  * running a second time, and both a rerun from a step and a correction would end it.
  */
 import { readSituation, reasonOf } from '@litebus/processing/internal'
+import { itemsOf } from '../inbox-reads.ts'
 import type { Context } from '../options.ts'
 
 /** Those of up to 1000 jobs that wait because the deployed function no longer calls one of their stored steps. */
@@ -11,7 +12,7 @@ export async function heldByChange(context: Context, ids: readonly string[]): Pr
   if (ids.length === 0) return held
   // A pause, which often precedes a repair, would be given as the reason instead.
   const situation = { ...(await readSituation(context)), pauses: [] }
-  for (const { item } of await context.store.work.browse('inbox', { ids }, { limit: ids.length }))
+  for (const item of await itemsOf(context, 'inbox', ids))
     if ((await reasonOf(item, situation))?.hold === 'changedWorkflow') held.add(item.message.id)
   return held
 }

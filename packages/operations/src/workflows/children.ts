@@ -1,6 +1,7 @@
 /* The child jobs of steps, for display. */
 import type { JobRecord, MessageSummary, StepRecord } from '@litebus/core/adapter'
 import { keepsWorkflowWaiting, readJobs, type ChildEnds } from '@litebus/processing/internal'
+import { itemsOf } from '../inbox-reads.ts'
 import type { Context } from '../options.ts'
 import { parseStored } from './stored-value.ts'
 
@@ -36,9 +37,7 @@ export async function readChildren(
     }),
   )
   const ids = families.flatMap(({ first }) => first.map(({ id }) => id)).slice(-maxListed.inAll)
-  const items =
-    ids.length === 0 ? [] : await context.store.work.browse('inbox', { ids }, { limit: ids.length })
-  const messages = new Map(items.map(({ item: { message } }) => [message.id, message]))
+  const messages = new Map((await itemsOf(context, 'inbox', ids)).map(({ message }) => [message.id, message]))
   return new Map(
     families.map(({ step, all, first }) => [
       step,

@@ -7,6 +7,7 @@ import { checkPayload } from '../correction.ts'
 import { note, noteOn, noteOnCount, noteOnSteps, type Note, noteOnCodes } from '../notes/note.ts'
 import type { Context, StoreContext } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
+import { requireScope } from '../rerun-scope.ts'
 import { noteOnUnselected, select } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
@@ -81,22 +82,16 @@ export async function draftSignal(
   }
   for (const target of targets) await keyOf(target)
   const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
+  const waits = targets.flatMap(({ isDead, wait }) => (isDead ? [] : wait))
+  const dead = targets.flatMap(({ isDead, job }) =>
+    isDead ? { id: job.jobId, contractName: job.jobName } : [],
+  )
   return {
     effects: onSelected('signalled', targets.length),
     omitted,
     notes: [
-      ...noteOnSteps(
-        'stepsReceive',
-        targets.filter(({ isDead }) => !isDead).map(({ wait }) => wait),
-        { signal: name },
-      ),
-      ...noteOn(
-        'deadLettersKeep',
-        targets
-          .filter(({ isDead }) => isDead)
-          .map(({ job }) => ({ id: job.jobId, contractName: job.jobName })),
-        { signal: name },
-      ),
+      ...noteOnSteps('stepsReceive', waits, { signal: name }),
+      ...noteOn('deadLettersKeep', dead, { signal: name }),
       ...notes,
     ],
     details: {
@@ -152,11 +147,8 @@ async function selectedTargets(
   request: SignalSelection,
   countedAt: Date,
 ): Promise<Targets> {
-  const { ids, group, contract, signal, keepIfFailed } = request
-  if ((ids ?? group ?? contract) === undefined)
-    throw new ArgumentError(
-      'expected ids, a group or a contract for a signal, found none: name the workflows that wait for it',
-    )
+  const { signal, keepIfFailed } = request
+  requireScope(request, 'a signal', 'the workflows that wait for it')
   const found = await inEachStore(context, async (store) => {
     const selected = await select(store, request, ({ createdAt }) => createdAt <= countedAt)
     const jobs = selected.batches.flat()

@@ -1,8 +1,8 @@
-import { InvalidOperationError } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { isUuid, keyIdOf, withNotes, type Note } from '@litebus/core/internal'
 import type { ChildEnds } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
+import { lacksPayloads } from '../hidden-errors.ts'
 import type { Context } from '../options.ts'
 import { parseStored } from './stored-value.ts'
 
@@ -21,10 +21,7 @@ export function createStepQueries(context: Context): StepQueries {
   const { cipher, hideErrorTexts } = context
   return {
     async stepValues(given) {
-      if (hideErrorTexts === true)
-        throw new InvalidOperationError(
-          'expected the permission for payloads to read the values of steps, found hideErrorTexts',
-        )
+      if (hideErrorTexts === true) throw lacksPayloads('read the values of steps')
       const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
       const steps = isUuid(id) ? await context.storage.inbox.steps.read(id) : []
       const textOf = (step: StepRecord, value: string): Promise<string> =>

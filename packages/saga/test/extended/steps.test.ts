@@ -203,7 +203,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await bus.note('a')
     expect(await bus.state()).toEqual(['start', 'slow cancelled', 'late a'])
     expect((await operations.sagas({ key: id })).items).toMatchObject([{ status: 'aborted', pendingJobs: 0 }])
-    expect((await operations.auditLog()).items[0]).toMatchObject({ action: 'endSaga', ...by })
+    expect((await operations.auditTrail()).items[0]).toMatchObject({ action: 'endSaga', ...by })
   })
 
   it('upcasts older state, and leaves newer state to a release that knows it', async () => {
