@@ -1,6 +1,6 @@
 /* Asks the database of a URL who is logged in, and which services it has. */
+import { dashed } from '@litebus/operations/internal'
 import type { Client } from 'pg'
-import { dashed } from './command-line.ts'
 import { defaultSchemas, isMysqlUrl, isPostgresUrl, selectorOf } from './database-url.ts'
 import { loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'

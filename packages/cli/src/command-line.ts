@@ -31,16 +31,12 @@ export function planLine(name: string, argument: string | undefined, flags: Flag
   })
 }
 
-function optionsOf(flags: Flags): string[] {
+/** Options as the words of a command. */
+export function optionsOf(flags: Flags): string[] {
   return Object.entries(flags).flatMap(([flag, values = false]) => {
     if (typeof values === 'boolean') return values ? `--${flag}` : []
     return [values].flat().map((value) => `--${flag}${value.startsWith('-') ? '=' : ' '}${quoted(value)}`)
   })
-}
-
-/** A name as commands and options spell it, such as `run-now` for `runNow`. */
-export function dashed(name: string): string {
-  return name.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
 }
 
 /** A database URL for a suggested command. One that may contain a password becomes a placeholder. */

@@ -3,7 +3,7 @@ import { UsageError } from './usage-error.ts'
 
 /** A command that is written to the audit log. */
 interface Audited {
-  readonly options: { readonly approver?: string; readonly reason?: string }
+  readonly options: { readonly approver?: string; readonly reason?: string; readonly confirm?: number }
   readonly terminal: Terminal
 }
 
@@ -27,14 +27,11 @@ export function approvalOf(
 
 /** Requires a count to be typed, unless `--confirm` has given it. */
 export async function confirmCount(
-  terminal: Terminal,
-  {
-    count,
-    confirm,
-    purpose,
-  }: { readonly count: number; readonly confirm: number | undefined; readonly purpose: string },
+  { terminal, options }: Audited,
+  count: number,
+  purpose = 'confirm',
 ): Promise<void> {
-  const answer = confirm ?? (await terminal.ask(`Type ${String(count)} to ${purpose}: `))?.trim()
+  const answer = options.confirm ?? (await terminal.ask(`Type ${String(count)} to ${purpose}: `))?.trim()
   const typed = answer === '' ? Number.NaN : Number(answer)
   if (typed === count) return
   throw new UsageError(

@@ -1,4 +1,5 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
+import { definedOptions } from '@litebus/core/internal'
 import type { PostgresTransport } from '@litebus/transport-postgres'
 import { brokerFlags } from './broker-options.ts'
 import { sessionOf } from './catalog.ts'
@@ -27,8 +28,7 @@ async function openPostgresTransport(
     // Shorter than the silence after which a queue counts as read.
     pollMs: 200,
     logger,
-    ...(schema === undefined ? {} : { schema }),
-    ...(maxMessageBytes === undefined ? {} : { maxMessageBytes }),
+    ...definedOptions({ schema, maxMessageBytes }),
   })
 }
 
@@ -134,19 +134,19 @@ export async function openBrokers(
   const loaded = await loadTransport(settings)
   if (loaded !== undefined) return [{ name: brokerNames[loaded.system] ?? loaded.system, transport: loaded }]
   const { amqp, kafka, sqs, servicebus, transportDatabase, maxMessageBytes } = settings
-  // Not passed to SQS, whose transport reads the size limit from the queue.
-  const size = maxMessageBytes === undefined ? {} : { maxMessageBytes }
+  // The size limit is not passed to SQS, whose transport reads it from the queue.
+  const shared = { logger, ...definedOptions({ maxMessageBytes }) }
   const brokers: OpenBroker[] = []
   if (amqp !== undefined) {
     const { amqpTransport } = await import('@litebus/transport-amqp').catch(notInstalled('amqplib'))
     // The RabbitMQ client logs in as `guest` if the URL has no user.
     const user = userOf(amqp) ?? 'guest'
-    brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, logger, ...size }), user })
+    brokers.push({ name: 'amqp', transport: amqpTransport({ url: amqp, ...shared }), user })
   }
   if (kafka !== undefined) {
     const address = readKafkaAddress(kafka)
     const { kafkaTransport } = await import('@litebus/transport-kafka')
-    const transport = kafkaTransport({ ...address, groupId, logger, ...size })
+    const transport = kafkaTransport({ ...address, groupId, ...shared })
     // Without SASL all clients share one anonymous principal, so ACLs cannot distinguish this one from the application.
     brokers.push({ name: 'kafka', transport, user: address.clientOptions.sasl?.username })
   }
@@ -161,15 +161,8 @@ export async function openBrokers(
   if (servicebus !== undefined) {
     const { azureServiceBusTransport } = await loadServiceBus()
     const user = /SharedAccessKeyName=([^;]+)/i.exec(servicebus)?.[1]
-    brokers.push({
-      name: 'servicebus',
-      transport: azureServiceBusTransport({
-        ...(await serviceBusAddressOf(servicebus, loadAzureIdentity)),
-        logger,
-        ...size,
-      }),
-      user,
-    })
+    const address = await serviceBusAddressOf(servicebus, loadAzureIdentity)
+    brokers.push({ name: 'servicebus', transport: azureServiceBusTransport({ ...address, ...shared }), user })
   }
   if (transportDatabase !== undefined) {
     const login = process.env['PGUSER'] === undefined ? withTransportLogin(settings) : settings

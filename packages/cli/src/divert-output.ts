@@ -7,21 +7,20 @@ import { syncBuiltinESMExports } from 'node:module'
 import process from 'node:process'
 
 /** The control over the output of the process. */
-export interface DivertedOutput {
+export interface DivertedOutput extends Disposable {
   /** Drops all further output, also that to standard error. */
   discard(): void
   /** Runs `print`, whose output is not diverted. */
   bypass(print: () => void): void
-  restore(): void
 }
 
 type Write = (...given: unknown[]) => unknown
 
-/** Sends standard output to standard error, until `discard` or `restore` is called. */
+/** Sends standard output to standard error, until `discard` is called, or the result is disposed of. */
 export function divertOutput(): DivertedOutput {
   let mode: 'divert' | 'discard' | 'pass' = 'divert'
   const undos: (() => void)[] = []
-  /** A logger may keep the replacement, so that has to work after `restore` too. */
+  /** A logger may keep the replacement, so that has to work after the disposal too. */
   const replace = (owner: object, name: string, wrap: (real: Write) => Write): void => {
     const real = Reflect.get(owner, name) as Write
     const diverted = wrap(real.bind(owner))
@@ -60,7 +59,7 @@ export function divertOutput(): DivertedOutput {
         mode = former
       }
     },
-    restore() {
+    [Symbol.dispose]() {
       mode = 'pass'
       for (const undo of undos) undo()
       syncBuiltinESMExports()

@@ -1,3 +1,4 @@
+import type { MessageBus } from '@litebus/bus'
 import type { OperationsOptions } from '@litebus/operations'
 import { internalsOf } from '@litebus/processing/internal'
 import { divertOutput } from './divert-output.ts'
@@ -9,18 +10,11 @@ export async function withSendingBus<T>(
   work: (options: Pick<OperationsOptions, 'bus' | 'encryption'>) => Promise<T>,
 ): Promise<T> {
   if (path === undefined) return work({})
-  const output = divertOutput()
-  try {
-    return await withIdleBus(
-      path,
-      async (bus) => {
-        const { encryption } = (await internalsOf(bus)?.sendDrafts()) ?? {}
-        output.restore()
-        return work({ bus, ...(encryption && { encryption }) })
-      },
-      'send',
-    )
-  } finally {
-    output.restore()
+  using output = divertOutput()
+  const withBus = async (bus: MessageBus): Promise<T> => {
+    const { encryption } = (await internalsOf(bus)?.sendDrafts()) ?? {}
+    output[Symbol.dispose]()
+    return work({ bus, ...(encryption && { encryption }) })
   }
+  return await withIdleBus(path, withBus, 'send')
 }

@@ -7,7 +7,7 @@ import type { PostgresStorage } from '@litebus/storage-postgres'
 import { checkDatabaseUrl, isMysqlUrl } from './database-url.ts'
 import { loadMysql, loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'
-import { plain, type Terminal } from './terminal.ts'
+import { plain, warningsTo, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** One store, or all partitions as one. */
@@ -72,12 +72,7 @@ export async function warnOfMysqlString(
   terminal: Terminal,
 ): Promise<void> {
   if (storage !== undefined || !isMysqlUrl(database)) return
-  const logger: Logger = {
-    ...silentLogger,
-    warn(text, fields) {
-      terminal.err(plain(`Warning: ${text} ${JSON.stringify(fields)}`))
-    },
-  }
+  const logger = warningsTo(terminal, (text, fields) => plain(`Warning: ${text} ${JSON.stringify(fields)}`))
   const options = { connection: database, logger, ...definedOptions({ schema }) }
   await loadMysql()
     .then(({ mysqlStorage }) => (mysqlStorage(options) as MysqlStorage).close())
@@ -101,7 +96,6 @@ export async function openPostgres(
     ...(pool === undefined ? { connection: database } : { pool }),
     listen: false,
     logger,
-    ...(schema === undefined ? {} : { schema }),
-    ...(tablePrefix === undefined ? {} : { tablePrefix }),
+    ...definedOptions({ schema, tablePrefix }),
   })
 }

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
+import { silentLogger, type Logger } from '@litebus/core'
 
 /** The input and output of a command: an interactive terminal or a pipe. */
 export interface Terminal {
@@ -26,6 +27,8 @@ export interface Column<Row> {
   readonly isAlarm?: boolean
   /** Whether it is left out if all its cells are empty. */
   readonly isOptional?: boolean
+  /** Whether it is left out anyway. */
+  readonly isHidden?: boolean
 }
 
 const widest = 60
@@ -43,7 +46,7 @@ export function table<Row>(
   { isInteractive, columns: room = 0 }: Pick<Terminal, 'isInteractive' | 'columns'>,
 ): string {
   const columns = given.filter(
-    ({ isOptional, value }) => isOptional !== true || rows.some((row) => value(row) !== ''),
+    ({ isOptional, isHidden, value }) => !isHidden && (!isOptional || rows.some((row) => value(row) !== '')),
   )
   const cells = rows.map((row) => columns.map(({ value }) => value(row)))
   const texts = cells.map((line) =>
@@ -118,4 +121,20 @@ export function ageOf(ms: number): string {
   ] as const
   const [size, unit] = steps.find(([step]) => ms >= step) ?? [1, 'ms']
   return `${String(Math.floor(ms / size))} ${unit}`
+}
+
+/** A logger that prints warnings, such as what a migration waits for. */
+export function warningsTo(
+  { err }: Pick<Terminal, 'err'>,
+  lineOf = (text: string, fields: object): string => `${text} ${json(fields)}`,
+): Logger {
+  const warn: Logger['warn'] = (text, fields = {}) => {
+    err(lineOf(text, fields))
+  }
+  return { ...silentLogger, warn }
+}
+
+/** A heading with indented lines below it. */
+export function paragraph(...lines: readonly string[]): string {
+  return lines.map((line) => plain(line)).join('\n  ')
 }

@@ -71,11 +71,10 @@ export function createLimitOperations(context: Context): LimitOperations {
         throw new InvalidOperationError(
           'expected a single store for globalConcurrency and rateLimit, found partitions, each of which would apply the whole limit: set concurrency instead',
         )
-      const instances = await context.store.instances()
-      const hasOnlySteps =
-        instances.some(({ stepGroups }) => stepGroups?.includes(request.group)) &&
-        !instances.some(({ groups }) => groups?.includes(request.group))
-      if (typeof patch.concurrency === 'number' && hasOnlySteps)
+      if (
+        typeof patch.concurrency === 'number' &&
+        hasOnlySteps(await context.store.instances(), request.group)
+      )
         throw new InvalidOperationError(
           `The group ${request.group} has only steps, which run in the slots of their workflows: set concurrency for the group of the workflow, or set globalConcurrency`,
         )
@@ -88,6 +87,12 @@ export function createLimitOperations(context: Context): LimitOperations {
         rateLimit: null,
       }),
   }
+}
+
+/** Whether a group has no handler, but only steps, which run in the slots of their workflows. */
+export function hasOnlySteps(instances: readonly LiveInstance[], group: string): boolean {
+  const isIn = (list: 'groups' | 'stepGroups'): boolean => instances.some((one) => one[list]?.includes(group))
+  return isIn('stepGroups') && !isIn('groups')
 }
 
 /** Checks the values by the rules of the options that they replace. */

@@ -1,4 +1,4 @@
-import { stateNames } from './selection/fields.ts'
+import { dashed, stateNames } from './selection/fields.ts'
 
 /** Each entry of the audit has these in fields of its own, or must not have them. */
 const unnamed: readonly string[] = ['action', 'axis', 'body', 'id', 'ids']
@@ -9,7 +9,7 @@ export function subjectOf(request: object): string {
     .filter(([name, value]) => value !== undefined && !unnamed.includes(name))
     .map(([name, value]: [string, unknown]) => {
       const values = [name === 'payload' ? (value as { field: string }).field : value].flat()
-      const label = name.replaceAll(/[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`)
+      const label = dashed(name).replaceAll('-', ' ')
       return `${label} ${values.map((one) => wordOf(name, one)).join(' and ') || 'none'}`
     })
     .join(', ')

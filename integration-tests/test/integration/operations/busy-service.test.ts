@@ -11,7 +11,8 @@ it('cancels the first message of a key last, so that none of the others starts',
   const { id } = await bus.send(job, '', { orderingKey: 'k', visibility: { afterMs: minute } })
   for (let index = 0; index < 500; index += 1) await bus.send(job, '', { orderingKey: 'k' })
   await operations.act({ action: 'cancel', orderingKey: 'k' }, by)
-  expect((await operations.auditTrail()).items[0]).toMatchObject({ messageIds: [id] })
+  const [lastBatch] = await bus.storage.operations.work.actions(undefined, { limit: 1 })
+  expect(lastBatch?.item).toMatchObject({ messageIds: [id] })
 })
 
 it('stops a run of cancelled messages at the first refused completion', async () => {

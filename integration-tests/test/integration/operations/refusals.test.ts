@@ -47,6 +47,12 @@ it('redrives a skipped dead letter only by its id, and names each id that select
     err: expect.stringContaining(`applies to: ${unknown}\n`),
   })
   isDown = false
+  const role = String(await service.storage.operations.user?.())
+  for (const command of ['redrive', 'purge'])
+    expect(await cli('dead-letters', command, '--application', role, '--dry-run')).toMatchObject({
+      code: 0,
+      err: expect.stringContaining('It would be refused: expected another user than the application'),
+    })
   const redrive = (...args: string[]) => cli('redrive', ...args, ...asOperator, '--watch', '0', ...yes())
   expect(await redrive(listed, `\ufffd${other}`)).toMatchObject({
     code: 3,

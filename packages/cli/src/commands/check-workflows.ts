@@ -8,7 +8,7 @@ import {
 import { Option, type Command } from 'commander'
 import { divertOutput } from '../divert-output.ts'
 import { withIdleBus } from '../load-bus.ts'
-import { json as toJson, plain, type Terminal } from '../terminal.ts'
+import { json as toJson, paragraph, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** The number of jobs between two lines of progress. */
@@ -44,7 +44,7 @@ async function checkModule(
   flags: CheckWorkflowsOptions,
   terminal: Terminal,
 ): Promise<WorkflowReport> {
-  const output = divertOutput()
+  using output = divertOutput()
   const onExit = (code: number): void => {
     if (code === 0) process.exitCode = 1
     output.bypass(() => {
@@ -69,7 +69,6 @@ async function checkModule(
     })
   } finally {
     process.off('exit', onExit)
-    output.restore()
   }
 }
 
@@ -78,23 +77,10 @@ function textOf({ jobs, conflicts, unchecked, findings }: WorkflowReport): strin
   return [...findings.map(paragraphOf), summary].join('\n\n')
 }
 
-function paragraphOf({
-  severity,
-  contract,
-  group,
-  problem,
-  remedy,
-  count,
-  deadLetters,
-  ids,
-}: WorkflowFinding): string {
+function paragraphOf(finding: WorkflowFinding): string {
+  const { severity, contract, group, problem, remedy, count, deadLetters, ids } = finding
   const workflow = group === 'default' ? contract : `${contract} in group ${group}`
   const dead = deadLetters === 0 ? '' : ` (dead letters: ${String(deadLetters)})`
-  return [
-    `${severity}: ${workflow}, jobs: ${String(count)}${dead}, such as ${String(ids[0])}`,
-    `  ${problem}`,
-    `  ${remedy}`,
-  ]
-    .map((line) => plain(line))
-    .join('\n')
+  const heading = `${severity}: ${workflow}, jobs: ${String(count)}${dead}, such as ${String(ids[0])}`
+  return paragraph(heading, problem, remedy)
 }

@@ -1,7 +1,7 @@
 import process from 'node:process'
 import type { ConsoleService, DataPermission, Permission } from '@litebus/console'
 import { Option, type Command } from 'commander'
-import { openStorage, type OpenStorage } from '../storages.ts'
+import { openStorage } from '../storages.ts'
 import { placeOf } from '../catalog.ts'
 import { selectorOf } from '../database-url.ts'
 import { Locator } from '../locator.ts'
@@ -14,17 +14,21 @@ import { loadEncryption } from '../load-encryption.ts'
 import { linksOf } from '../link-templates.ts'
 import { withSendingBus } from '../sending-bus.ts'
 
-interface ConsoleFlags {
+/** The options that allow changes. */
+const grants = [
+  'allowEdit',
+  'allowPurge',
+  'allowRerun',
+  'allowSignal',
+  'allowContractPause',
+  'allowSend',
+] as const
+
+interface ConsoleFlags extends Partial<Record<(typeof grants)[number], boolean>> {
   readonly port?: number
   readonly approver?: string
   readonly payloads?: boolean
   readonly readOnly?: boolean
-  readonly allowEdit?: boolean
-  readonly allowPurge?: boolean
-  readonly allowRerun?: boolean
-  readonly allowSignal?: boolean
-  readonly allowContractPause?: boolean
-  readonly allowSend?: boolean
   readonly bus?: string
   readonly link?: readonly string[]
   readonly withService?: readonly string[]
@@ -39,16 +43,7 @@ export function addConsoleCommand(program: Command, terminal: Terminal, withSett
     .addOption(atLeast(0, '--port <n>', 'port, a free one by default'))
     .option('--approver <name>', 'your name for the audit, $USER by default')
     .option('--payloads', 'show message bodies and headers')
-    .addOption(
-      new Option('--read-only', 'allow no changes').conflicts([
-        'allowEdit',
-        'allowPurge',
-        'allowRerun',
-        'allowSignal',
-        'allowContractPause',
-        'allowSend',
-      ]),
-    )
+    .addOption(new Option('--read-only', 'allow no changes').conflicts([...grants]))
     .addOption(
       new Option('--allow-edit', 'allow correcting payloads; implies --payloads').implies({ payloads: true }),
     )
@@ -99,13 +94,14 @@ async function serve(
   await using storage = await openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
   await storage.control.pauses()
-  await using others = await openOthers(settings, flags, terminal)
+  await using opened = new AsyncDisposableStack()
+  const others = await openOthers(opened, settings, flags, terminal)
   const { serveConsole } = await import('@litebus/console')
   await using server = await serveConsole({
     storage,
-    ...(others.services.size === 0
+    ...(others.size === 0
       ? { title: settings.service ?? settings.schema }
-      : { service: nameOf(settings), otherServices: Object.fromEntries(others.services) }),
+      : { service: nameOf(settings), otherServices: Object.fromEntries(others) }),
     port,
     actor,
     permissions,
@@ -132,40 +128,32 @@ function nameOf(settings: Settings): string {
 
 /** Opens the other services. One that is unavailable gets a warning, since the console is needed during outages. */
 async function openOthers(
+  opened: AsyncDisposableStack,
   first: Settings,
   { withService = [], withConfig = [] }: Pick<ConsoleFlags, 'withService' | 'withConfig'>,
   { err }: Terminal,
-): Promise<AsyncDisposable & { readonly services: ReadonlyMap<string, ConsoleService> }> {
+): Promise<ReadonlyMap<string, ConsoleService>> {
   const connection: Settings = Object.fromEntries(
     Object.entries(first).filter(([name]) => name !== selectorOf(first.database)),
   )
   const all: Settings[] = withService.map((service) => ({ ...connection, service }))
   // The environment describes the first service, and would override each file.
   for (const config of withConfig) all.push(await readSettings({ config }, { env: {}, err }))
-  const services = new Map<string, ConsoleService & { readonly storage: OpenStorage }>()
-  const locator = new Locator({ err })
-  const close = async (): Promise<void> => {
-    await Promise.all([...services.values()].map(({ storage }) => storage.close()))
-    await locator[Symbol.asyncDispose]()
+  const services = new Map<string, ConsoleService>()
+  const locator = opened.use(new Locator({ err }))
+  for (const settings of all) {
+    const name = nameOf(settings)
+    if (name === nameOf(first) || services.has(name))
+      throw new UsageError(
+        `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
+      )
+    const storage = opened.use(await openStorage(await locator.locate(settings)))
+    services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
+    await storage.control.pauses().catch((error: unknown) => {
+      err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))
+    })
   }
-  try {
-    for (const settings of all) {
-      const name = nameOf(settings)
-      if (name === nameOf(first) || services.has(name))
-        throw new UsageError(
-          `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
-        )
-      const storage = await openStorage(await locator.locate(settings))
-      services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
-      await storage.control.pauses().catch((error: unknown) => {
-        err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))
-      })
-    }
-  } catch (error) {
-    await close()
-    throw error
-  }
-  return { services, [Symbol.asyncDispose]: close }
+  return services
 }
 
 /** Handles only the first signal, so that a second one ends the process at once. */

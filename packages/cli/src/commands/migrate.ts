@@ -1,10 +1,9 @@
-import { silentLogger, type Logger } from '@litebus/core'
 import { errorType } from '@litebus/core/internal'
 import { openDatabase, openPostgres, type Migratable } from '../storages.ts'
 import type { ExportedStorage } from '../exported-storage.ts'
 import type { PartitionedStorage } from '../partitions/storage.ts'
 import type { Settings } from '../settings.ts'
-import { json as toJson, plain, type Terminal } from '../terminal.ts'
+import { json as toJson, plain, warningsTo, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
 interface MigrateOptions {
@@ -86,16 +85,6 @@ async function migratePartitions(
     }
   if (json && !sql) terminal.out(toJson({ partitions: results }))
   return failures === 0
-}
-
-/** A logger that prints what a migration waits for. */
-export function warningsTo(terminal: Pick<Terminal, 'err'>): Logger {
-  return {
-    ...silentLogger,
-    warn(text, fields = {}) {
-      terminal.err(`${text} ${toJson(fields)}`)
-    },
-  }
 }
 
 /** Like {@link migrate}, for any installation. */

@@ -43,9 +43,7 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
         value: (row) => countCell(failedOf(row), row.parked > exactlyCounted ? row : {}),
         isAlarm: true,
       },
-      ...(withCancelled.length === 0
-        ? []
-        : [{ title: 'cancelled', value: ({ cancelled = 0 }: AxisStatus) => cancelled }]),
+      { title: 'cancelled', value: ({ cancelled = 0 }) => cancelled, isHidden: withCancelled.length === 0 },
       { title: 'blocked keys', value: ({ keysBlocked }) => keysBlocked, isAlarm: true },
       {
         title: 'oldest due for',
@@ -63,12 +61,8 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
   }
   for (const { group, at, actor, reason, publishing } of pauses) {
     const contract = contractOfScope(group)
-    const paused =
-      group === undefined
-        ? 'The service'
-        : contract === undefined
-          ? `Handler group ${group}`
-          : `Contract ${contract}`
+    const named = contract === undefined ? `Handler group ${String(group)}` : `Contract ${contract}`
+    const paused = group === undefined ? 'The service' : named
     terminal.out(
       plain(
         `${paused} was paused by ${actor} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,

@@ -1,11 +1,17 @@
-import type { PostgresQueue, PostgresQueues, QueueDeletion } from '@litebus/transport-postgres'
+import { definedOptions } from '@litebus/core/internal'
+import type {
+  PostgresQueue,
+  PostgresQueues,
+  PostgresTransport,
+  QueueDeletion,
+} from '@litebus/transport-postgres'
 import type { Command } from 'commander'
 import { withTransportOptions } from '../broker-options.ts'
 import { openPostgresQueues } from '../connections.ts'
 import type { WithSettings } from '../settings.ts'
-import { ageOf, json as toJson, table, type Column, type Terminal } from '../terminal.ts'
+import { ageOf, json as toJson, table, warningsTo, type Column, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { migrateSchema, warningsTo } from './migrate.ts'
+import { migrateSchema } from './migrate.ts'
 
 const deletions = {
   purge: {
@@ -20,8 +26,10 @@ const deletions = {
   },
 } as const
 
-interface Deletion {
-  readonly kind: keyof typeof deletions
+type Work = (transport: PostgresTransport, options: Options) => Promise<void>
+
+interface Options {
+  readonly sql?: boolean
   readonly name: string
   readonly confirm?: string
   readonly reason?: string
@@ -51,53 +59,37 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
   const parent = withTransportOptions(
     program.command('transport').description('queues of the PostgreSQL transport, by default in --database'),
   )
-  parent
-    .command('queues')
-    .description('list the queues of all services')
-    .action(() =>
+  const add = (usage: string, description: string, work: Work): Command => {
+    const command = parent.command(usage).description(description)
+    return command.action(() =>
       act(parent.opts(), async (settings, json) => {
-        await using transport = await openPostgresQueues(settings)
-        const queues = await existing(transport.queues)
-        terminal.out(json ? toJson({ queues }) : table(queues, columns, terminal))
+        await using transport = await openPostgresQueues(settings, warningsTo(terminal))
+        await work(transport, { ...command.opts(), name: command.args[0] ?? '', json })
       }),
     )
+  }
+  add('queues', 'list the queues of all services', async (transport, { json }) => {
+    const queues = await existing(transport.queues)
+    terminal.out(json ? toJson({ queues }) : table(queues, columns, terminal))
+  })
   for (const kind of ['purge', 'remove'] as const)
-    parent
-      .command(`${kind} <queue>`)
-      .description(deletions[kind].description)
+    add(`${kind} <queue>`, deletions[kind].description, ({ queues }, options) =>
+      confirmAndDelete(queues, terminal, kind, options),
+    )
       .option('--confirm <queue>', 'its name again, instead of typing it')
       .option('--reason <text>', 'why, for the audit')
       .option('--approver <name>', 'who approves it, $USER by default')
-      .action((name: string, options: Pick<Deletion, 'confirm' | 'reason' | 'approver'>) =>
-        act(parent.opts(), async (settings, json) => {
-          await using transport = await openPostgresQueues(settings, warningsTo(terminal))
-          await confirmAndDelete(transport.queues, terminal, { ...options, kind, name, json })
-        }),
-      )
-  parent
-    .command('audit')
-    .description('list who has purged or removed queues, and why')
-    .action(() =>
-      act(parent.opts(), async (settings, json) => {
-        await using transport = await openPostgresQueues(settings)
-        const entries = await transport.queues.audit()
-        if (json) terminal.out(toJson({ entries }))
-        else
-          terminal.out(
-            entries.length === 0 ? 'No queue was purged or removed.' : table(entries, auditColumns, terminal),
-          )
-      }),
-    )
-  parent
-    .command('migrate')
-    .description('bring the shared schema to the version of this program')
-    .option('--sql', 'print the SQL and change nothing')
-    .action(({ sql = false }: { sql?: boolean }) =>
-      act(parent.opts(), async (settings, json) => {
-        await using transport = await openPostgresQueues(settings, warningsTo(terminal))
-        await migrateSchema(transport.schema, terminal, { json, sql })
-      }),
-    )
+  add('audit', 'list who has purged or removed queues, and why', async ({ queues }, { json }) => {
+    const entries = await queues.audit()
+    if (json) terminal.out(toJson({ entries }))
+    else if (entries.length === 0) terminal.out('No queue was purged or removed.')
+    else terminal.out(table(entries, auditColumns, terminal))
+  })
+  add(
+    'migrate',
+    'bring the shared schema to the version of this program',
+    ({ schema }, { json, sql = false }) => migrateSchema(schema, terminal, { json, sql }),
+  ).option('--sql', 'print the SQL and change nothing')
 }
 
 /** An empty list from the wrong database would look like a drained transport. */
@@ -113,7 +105,8 @@ async function existing(queues: PostgresQueues): Promise<readonly PostgresQueue[
 async function confirmAndDelete(
   queues: PostgresQueues,
   terminal: Terminal,
-  { kind, name, confirm, json, reason, approver }: Deletion,
+  kind: keyof typeof deletions,
+  { name, confirm, json, reason, approver }: Options,
 ): Promise<void> {
   const { effect, done } = deletions[kind]
   const all = await existing(queues)
@@ -130,10 +123,7 @@ async function confirmAndDelete(
       `expected ${name} to be typed, or --confirm ${name}, found neither: nothing was changed`,
     )
   const actor = approver ?? terminal.env['USER']
-  const deleted = await queues[kind](name, {
-    ...(actor && { actor }),
-    ...(reason !== undefined && { reason }),
-  })
+  const deleted = await queues[kind](name, definedOptions({ actor: actor || undefined, reason }))
   terminal.out(
     json ? toJson({ queue: name, deleted }) : `${done} ${name}. Messages deleted: ${String(deleted)}.`,
   )

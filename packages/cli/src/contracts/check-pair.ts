@@ -104,14 +104,10 @@ export function checkPayload(writer: Party, reader: Party, isSubset: IsSubset): 
     conflict: `Make the reader accept it first, or raise the version and add ${reader.kind === 'results' ? 'upcastResult' : 'an upcaster'}.`,
     unchecked: 'Compare the two definitions by hand.',
   }
-  const ofSchemas = compareSchemas(writer.schema, reader.schema, isSubset).map(
-    ({ severity, field, problem, evidence }) => ({
-      severity,
-      field: field === '' ? undefined : field,
-      problem,
-      remedy: remedies[severity],
-      evidence,
-    }),
-  )
+  const ofSchemas = compareSchemas(writer.schema, reader.schema, isSubset).map((one) => ({
+    ...one,
+    field: one.field || undefined,
+    remedy: remedies[one.severity],
+  }))
   return [...ofSchemas, ...ofValues]
 }

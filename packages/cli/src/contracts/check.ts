@@ -57,17 +57,9 @@ export function checkContracts(
 }
 
 /** Equal for the repeats of a finding, in either release. */
-export function keyOf({
-  severity,
-  contract,
-  version,
-  writer,
-  reader,
-  group,
-  field,
-  problem,
-}: ContractFinding): string {
-  return JSON.stringify([severity, contract, version, writer, reader, group, field, problem])
+export function keyOf(finding: ContractFinding): string {
+  const fields = ['severity', 'contract', 'version', 'writer', 'reader', 'group', 'field', 'problem'] as const
+  return JSON.stringify(fields.map((name) => finding[name]))
 }
 
 /** Groups the repeats, each behind its first. */
@@ -86,25 +78,21 @@ function between(
   return issues.map((one) => ({ ...names, reader: reader?.service, group: reader?.group, ...one }))
 }
 
-/** The versions that reach `readers` from the process of `writer`. */
-function sentTo(readers: Readers, ofReaders: Routes, writer: Party, ofWriter: Routes): number[] {
-  return versionsOf(
-    ofWriter
-      .writersBeside(writer)
-      .filter((one) => one === writer || ofReaders.readersOf(one).includes(readers)),
-  )
+/** Checks a writer and its readers, given all versions that reach those from its process. */
+function checkRoute(
+  writer: Party,
+  ofWriter: Routes,
+  readers: Readers,
+  ofReaders: Routes,
+  isSubset: IsSubset,
+): ContractFinding[] {
+  const reaches = (one: Party): boolean => one === writer || ofReaders.readersOf(one).includes(readers)
+  const sent = versionsOf(ofWriter.writersBeside(writer).filter(reaches))
+  return between(writer, readers[0], checkPair(writer, sent, readers, isSubset))
 }
 
 function checkWriter(writer: Party, release: Routes, { now, isSubset }: Context): ContractFinding[] {
-  return now
-    .readersOf(writer)
-    .flatMap((readers) =>
-      between(
-        writer,
-        readers[0],
-        checkPair(writer, sentTo(readers, now, writer, release), readers, isSubset),
-      ),
-    )
+  return now.readersOf(writer).flatMap((readers) => checkRoute(writer, release, readers, now, isSubset))
 }
 
 function checkHandled(writer: Party, { now, services }: Context): ContractFinding[] {
@@ -197,11 +185,7 @@ function checkStored(former: Readers, { services, now, isSubset }: Context): Con
         const issues = checkPayload(old, reader, isSubset)
         const remedy =
           'The previous release accepted such messages, and may have stored some. Confirm that none is waiting or a dead letter, or keep accepting them.'
-        return between(
-          old,
-          reader,
-          hasSender ? asWarnings(issues).map((one) => ({ ...one, remedy })) : issues,
-        )
+        return between(old, reader, hasSender ? asWarnings(issues, remedy) : issues)
       }),
       ...dropped.flatMap((version) =>
         between(
@@ -237,28 +221,19 @@ function checkRemoved(old: Party, services: readonly Service[]): Issue[] {
 /** While both releases run, an old instance refuses a changed payload of its own version. Another version waits, unless it is ignored. */
 function checkRollout(writer: Party, { now, before, isSubset, isThorough }: Context): ContractFinding[] {
   return before.readersOf(writer).flatMap((readers) => {
-    if (ignores(readers, writer.version))
-      return between(
-        writer,
-        readers[0],
-        checkPair(writer, sentTo(readers, before, writer, now), readers, isSubset),
-      )
+    if (ignores(readers, writer.version)) return checkRoute(writer, now, readers, before, isSubset)
     const reader = readerOf(writer.version, readers)
     const remedy =
       'Keep the old fields for one release, or first deploy a reader that accepts the new payload.'
-    const issues = reader === undefined ? [] : asWarnings(checkPayload(writer, reader, isSubset), isThorough)
-    return between(
-      writer,
-      reader,
-      issues.map((one) => ({ ...one, remedy })),
-    )
+    const issues = reader === undefined ? [] : checkPayload(writer, reader, isSubset)
+    return between(writer, reader, asWarnings(issues, remedy, isThorough))
   })
 }
 
-/** Makes warnings of the conflicts. */
-function asWarnings(issues: readonly Issue[], keepsUnchecked = false): Issue[] {
+/** Makes warnings of the conflicts, with another remedy. */
+function asWarnings(issues: readonly Issue[], remedy: string, keepsUnchecked = false): Issue[] {
   return issues.flatMap((one) => {
-    if (one.severity !== 'unchecked') return { ...one, severity: 'warning' }
-    return keepsUnchecked ? one : []
+    if (one.severity !== 'unchecked') return { ...one, remedy, severity: 'warning' }
+    return keepsUnchecked ? { ...one, remedy } : []
   })
 }

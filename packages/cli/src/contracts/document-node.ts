@@ -60,6 +60,10 @@ export class DocumentNode {
     return typeof this.value === 'string' ? this.value : this.refuse('text')
   }
 
+  texts(): string[] {
+    return this.items().map((item) => item.text())
+  }
+
   integer(): number {
     return Number.isSafeInteger(this.value) && Number(this.value) >= 0
       ? Number(this.value)

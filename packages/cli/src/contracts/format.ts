@@ -1,5 +1,5 @@
 import { defaultGroup } from '@litebus/core/internal'
-import { plain, table, type Terminal } from '../terminal.ts'
+import { paragraph, plain, table, type Terminal } from '../terminal.ts'
 import type { CatalogEntry, Participant } from './catalog.ts'
 import type { ContractFinding } from './check.ts'
 import type { JudgedFinding } from './gate.ts'
@@ -84,9 +84,7 @@ function findingText(finding: ContractFinding): string {
   const release = (side: typeof previous): string => (previous === side ? ' (previous release)' : '')
   const to = reader === undefined ? '' : ` to ${nameOf(reader, group)}${release('reader')}`
   const heading = `${severity}: ${contract} v${String(version)} from ${writer}${release('writer')}${to}`
-  return [field === undefined ? heading : `${heading}, field ${field}`, problem, remedy]
-    .map((line) => plain(line))
-    .join('\n  ')
+  return paragraph(field === undefined ? heading : `${heading}, field ${field}`, problem, remedy)
 }
 
 function nameOf(service: string, group: string = defaultGroup): string {

@@ -1,10 +1,9 @@
 /* `--ci`: a finding fails the check unless a team has accepted it, or it is no conflict and the previous files have it too. */
 import { hash } from 'node:crypto'
-import { UsageError } from '../usage-error.ts'
 import { checkContracts, keyOf, withRepeats, type ContractFinding } from './check.ts'
 import { DocumentNode, isObject } from './document-node.ts'
 import type { IsSubset } from './is-subset.ts'
-import { readData } from './read-file.ts'
+import { readDocument } from './read-file.ts'
 import { notes, type Schema } from './read-schema.ts'
 import type { Service } from './read-service.ts'
 import { subjectOf } from './routes.ts'
@@ -49,18 +48,13 @@ export function judgeContracts(
 }
 
 /** The ids in a file of accepted findings. @throws UsageError that names the file. */
-export async function readAccepted(path: string): Promise<Set<string>> {
-  try {
-    const entries = new DocumentNode((await readData(path)) ?? []).items()
+export function readAccepted(path: string): Promise<Set<string>> {
+  return readDocument(path, 'write a list of entries with id and reason, or [] for none', (data) => {
+    const entries = new DocumentNode(data ?? []).items()
     for (const reason of entries.map((entry) => entry.at('reason')))
       if (reason.text().trim() === '') reason.refuse('why the finding is harmless', 'an empty text')
     return new Set(entries.map((entry) => entry.at('id').text()))
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-    throw new UsageError(
-      `${path}: ${error.message}; write a list of entries with id and reason, or [] for none`,
-    )
-  }
+  })
 }
 
 /** The file as if it were read again: a schema is not compared with the same object. */
@@ -78,15 +72,12 @@ function schemaDigests(services: readonly Service[]): (finding: ContractFinding)
     (party) => JSON.stringify([party.service, subjectOf(party)]),
   )
   const digests = new Map<string, string>()
-  const of = (key: string): string => {
-    const digest =
-      digests.get(key) ??
-      [...new Set(parties.get(key)?.map(({ version, schema }) => digestOf([version, schema])))].sort().join()
-    digests.set(key, digest)
-    return digest
-  }
+  const digestsOf = (key: string): string =>
+    [...new Set(parties.get(key)?.map(({ version, schema }) => digestOf([version, schema])))].sort().join()
   return ({ contract, writer, reader }) =>
-    [writer, reader].map((name) => of(JSON.stringify([name, contract]))).join(' ')
+    [writer, reader]
+      .map((name) => digests.getOrInsertComputed(JSON.stringify([name, contract]), digestsOf))
+      .join(' ')
 }
 
 function digestOf(value: unknown): string {

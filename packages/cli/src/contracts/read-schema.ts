@@ -83,11 +83,7 @@ function valueOf(keyword: string, value: DocumentNode, child: (node: DocumentNod
       // Readers take the notes off a body before they validate it.
       value.entries().flatMap(([name, inner]) => (name === notesKey ? [] : [[name, child(inner)]])),
     )
-  if (keyword === 'required')
-    return value
-      .items()
-      .map((name) => name.text())
-      .sort()
+  if (keyword === 'required') return value.texts().sort()
   return keyword === 'enum' ? value.items().map(constantOf) : constantOf(value)
 }
 

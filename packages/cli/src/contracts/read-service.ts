@@ -5,9 +5,8 @@ import {
   type OperationFacts,
   type ServiceFacts,
 } from '@litebus/core/internal'
-import { UsageError } from '../usage-error.ts'
 import { DocumentNode, isObject } from './document-node.ts'
-import { readData } from './read-file.ts'
+import { readDocument } from './read-file.ts'
 import { createSchemaReader, type Schema } from './read-schema.ts'
 
 /** A service as the writer or reader of one contract version. */
@@ -31,16 +30,12 @@ export interface Service extends Omit<ServiceFacts, 'format'> {
 }
 
 /** @throws UsageError that names the file. */
-export async function readService(path: string): Promise<Service> {
-  try {
-    return serviceOf(new DocumentNode(await readData(path)))
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-    throw new UsageError(`${path}: ${error.message}; pass a file written from asyncApiOf(bus)`)
-  }
+export function readService(path: string): Promise<Service> {
+  return readDocument(path, 'pass a file written from asyncApiOf(bus)', serviceOf)
 }
 
-function serviceOf(document: DocumentNode): Service {
+function serviceOf(data: unknown): Service {
+  const document = new DocumentNode(data)
   const { value: version } = document.at('asyncapi')
   if (typeof version !== 'string' || !version.startsWith('3.'))
     document.at('asyncapi').refuse('AsyncAPI version 3')
@@ -78,12 +73,8 @@ function serviceOf(document: DocumentNode): Service {
           }
         })
     })
-  const names = (key: string): string[] =>
-    facts
-      .at(key)
-      .items()
-      .map((one) => one.text())
-  return { name, parties, ignored: names('ignored'), removedGroups: names('removedGroups') }
+  const [ignored, removedGroups] = [facts.at('ignored').texts(), facts.at('removedGroups').texts()]
+  return { name, parties, ignored, removedGroups }
 }
 
 function factsOf(facts: DocumentNode): Required<OperationFacts> {

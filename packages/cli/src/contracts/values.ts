@@ -1,7 +1,7 @@
 /* What a reader gets for values whose JSON it accepts: their types, and their defaults. */
 import { uncheckedKeyword } from '@litebus/core/internal'
 import { plain } from '../terminal.ts'
-import type { Issue } from './issue.ts'
+import { issue, type Issue } from './issue.ts'
 import { areDisjoint } from './compare-schemas.ts'
 import { notes, nothing, type Schema } from './read-schema.ts'
 
@@ -74,17 +74,14 @@ function checkType({ writer, reader }: SharedPlace): Issue[] {
     variantsOf(schema).filter(({ type }) => type !== 'null'),
   ) as [Schema[], Schema[]]
   const typeOf = (schema: Schema): string | undefined => schema[notes]?.nonJson
-  const conflict = (problem: string, remedy: string): Issue[] => [{ severity: 'conflict', problem, remedy }]
   const lost = [...read, ...written].map(typeOf).find((type) => type !== undefined && !notedTypes.test(type))
   if (lost !== undefined) {
     const isRequired = read.every((one) => typeOf(one) === lost)
-    return [
-      {
-        severity: isRequired ? 'conflict' : 'warning',
-        problem: `${isRequired ? 'The reader requires' : 'A schema allows'} the type ${lost}, which a body cannot carry.`,
-        remedy: 'Declare another type, or give the contract a serializer.',
-      },
-    ]
+    return issue(
+      isRequired ? 'conflict' : 'warning',
+      `${isRequired ? 'The reader requires' : 'A schema allows'} the type ${lost}, which a body cannot carry.`,
+      'Declare another type, or give the contract a serializer.',
+    )
   }
   // Such a reader takes any value, or runs code that may.
   const isOpen = (one: Schema): boolean =>
@@ -95,28 +92,22 @@ function checkType({ writer, reader }: SharedPlace): Issue[] {
   const refused = written.find((one) => one !== nothing && !accepted.has(typeOf(one)))
   if (refused === undefined) return []
   const remedy = 'Declare the same type on both sides, or let the reader take both, as z.coerce.date() does.'
-  return typeOf(refused) === undefined
-    ? conflict(
-        `The reader requires the type ${[...accepted].join(' or ')}, and the writer sends plain JSON.`,
-        remedy,
-      )
-    : conflict(
-        `The writer sends the type ${String(typeOf(refused))}, which the reader does not declare.`,
-        remedy,
-      )
+  const problem =
+    typeOf(refused) === undefined
+      ? `The reader requires the type ${[...accepted].join(' or ')}, and the writer sends plain JSON.`
+      : `The writer sends the type ${String(typeOf(refused))}, which the reader does not declare.`
+  return issue('conflict', problem, remedy)
 }
 
 /** A message has the writer's input, so only the reader's default is applied. */
 function checkDefault({ writer, reader, isOptional }: SharedPlace): Issue[] {
   const [meant, read] = [writer[notes]?.default, reader[notes]?.default]
   if (meant === undefined || meant === read || (read === undefined && isOptional !== true)) return []
-  return [
-    {
-      severity: 'warning',
-      problem: `If it is omitted, the writer means ${plain(meant, 200)}, and the reader gets ${plain(read ?? 'nothing', 200)}.`,
-      remedy: 'Make the writer always send it, or raise the version and add an upcaster.',
-    },
-  ]
+  return issue(
+    'warning',
+    `If it is omitted, the writer means ${plain(meant, 200)}, and the reader gets ${plain(read ?? 'nothing', 200)}.`,
+    'Make the writer always send it, or raise the version and add an upcaster.',
+  )
 }
 
 /** The optional fields of a reader that a former writer declares, and no current one. A required one is a conflict anyway. */

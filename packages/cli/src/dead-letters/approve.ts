@@ -1,34 +1,22 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
 import { confirmCount } from '../confirmation.ts'
 import { defaultSchemas, isMysqlUrl } from '../database-url.ts'
-import type { Settings } from '../settings.ts'
-import { plain, type Terminal } from '../terminal.ts'
+import { plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import type { ActOptions } from './options.ts'
 import { isStore, type OpenTool } from './tool.ts'
 
 const noApplication =
   'expected the user of the application, found none: pass --application USER, so that nobody redrives with its rights'
 
-/** The inputs of an approval. */
-interface Asking {
-  readonly settings: Settings
-  readonly options: ActOptions
-  readonly tool: OpenTool
-  readonly what: 'redrive' | 'purge'
-  /** Dead letters that a resumed redrive has already moved. */
-  readonly movedBefore?: number
-}
-
-/** Requires a reason and the typed count of dead letters, so that nothing is redriven or purged by accident. */
-export async function approve(
-  plan: RedrivePlan,
-  terminal: Terminal,
-  { settings, options, tool, what, movedBefore = 0 }: Asking,
-): Promise<Approval> {
+/**
+ * Requires a reason and the typed count of dead letters, so that nothing is redriven or purged by accident. `movedBefore` counts those
+ * that a resumed redrive has already moved.
+ */
+export async function approve(plan: RedrivePlan, tool: OpenTool, movedBefore: number): Promise<Approval> {
+  const { terminal, options } = tool
   const scope = [...new Set(plan.groups.map(({ place }) => place))]
-  const application = await applicationUsers(settings, tool, scope)
-  refuseApplication({ ...settings, application }, tool, { scope, terminal })
+  const refusal = await refusalOfUser(plan, tool)
+  if (refusal !== undefined) throw new UsageError(refusal)
   for (const place of tool.withoutUser.filter((name) => scope.includes(name))) {
     terminal.err(
       `${plain(place)} has no broker user: the database user, who writes the audit log, is checked instead`,
@@ -36,10 +24,9 @@ export async function approve(
   }
   const { approver = terminal.env['USER'], reason } = options
   if (approver === undefined || reason === undefined) {
-    const missing = [
-      ...(approver === undefined ? ['approver'] : []),
-      ...(reason === undefined ? ['reason'] : []),
-    ]
+    const missing = Object.entries({ approver, reason }).flatMap(([name, value]) =>
+      value === undefined ? name : [],
+    )
     throw new UsageError(
       `expected --approver and --reason, found no ${missing.join(' and no ')}: they are written down with each message`,
     )
@@ -60,46 +47,36 @@ export async function approve(
   }
   const many = options.upTo === undefined ? 'that many' : 'up to that many'
   // A resumed command repeats its first count, of which only a part is left.
-  const isRemainder = options.resume !== undefined && (options.confirm ?? 0) >= Math.max(count, total)
-  if (!isRemainder)
-    await confirmCount(terminal, { count, confirm: options.confirm, purpose: `${what} ${many} dead letters` })
+  const isRemainder = plan.request.redriveId !== undefined && (options.confirm ?? 0) >= Math.max(count, total)
+  const what = plan.request.forPurge === true ? 'purge' : 'redrive'
+  if (!isRemainder) await confirmCount(tool, count, `${what} ${many} dead letters`)
   return { approver, reason, scope, expiresAt: new Date(Date.now() + 3_600_000) }
 }
 
-/** The users of `--application`. For inbox and outbox, they default to the database users of the running instances. */
-async function applicationUsers(
-  { application = [] }: Settings,
-  { operations }: OpenTool,
-  scope: readonly string[],
-): Promise<readonly string[]> {
-  if (application.length > 0) return application
-  if (operations === undefined || !scope.every(isStore)) throw new UsageError(noApplication)
-  return (await operations.workers()).instances.flatMap(({ user }) => user ?? [])
-}
-
-/**
- * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
- */
-function refuseApplication(
-  { application = [], schema = defaultSchemas.storage, exported, database }: Settings,
-  { places, withoutUser }: Asking['tool'],
-  { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
-): void {
-  const selected = places.filter(({ name }) => scope.includes(name))
-  const used = selected.find(({ principal }) => principal !== undefined && application.includes(principal))
-  if (application.length > 0 && used === undefined) return
-  if (used !== undefined && !isStore(used.name) && !withoutUser.includes(used.name)) {
-    throw new UsageError(
-      `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
-    )
+/** Why the application's own user, or an unknown one, may not carry out a plan. Prints the SQL that creates a separate role. */
+export async function refusalOfUser(
+  { groups }: RedrivePlan,
+  { settings, terminal, operations, places, withoutUser }: OpenTool,
+): Promise<string | undefined> {
+  const { schema = defaultSchemas.storage, exported, database } = settings
+  const selected = places.filter(({ name }) => groups.some(({ place }) => place === name))
+  let { application = [] } = settings
+  // For inbox and outbox, they default to the database users of the running instances.
+  if (application.length === 0) {
+    if (operations === undefined || !selected.every(({ name }) => isStore(name))) return noApplication
+    application = (await operations.workers()).instances.flatMap(({ user }) => user ?? [])
   }
+  const used = selected.find(({ principal }) => principal !== undefined && application.includes(principal))
+  if (application.length > 0 && used === undefined) return undefined
+  const fault =
+    used && `expected another user than the application for ${used.name}, found ${String(used.principal)}`
+  if (used !== undefined && !isStore(used.name) && !withoutUser.includes(used.name))
+    return `${String(fault)}: connect to the broker as a separate user`
   if (exported === undefined) terminal.err(isMysqlUrl(database) ? mysqlRoleSql : roleSql(schema))
   else terminal.err(exported.partitions === undefined ? moduleRoleSql : partitionRoleSql)
-  throw new UsageError(
-    used === undefined
-      ? `${noApplication}; no running instance reports it`
-      : `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect as an admin, see the SQL above`,
-  )
+  return fault
+    ? `${fault}: connect as an admin, see the SQL above`
+    : `${noApplication}; no running instance reports it`
 }
 
 const mysqlRoleSql = `-- A separate user for operators who redrive. Replace the password, and the name of the database:

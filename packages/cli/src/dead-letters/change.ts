@@ -1,54 +1,69 @@
-import type { Approval, GroupReport, RedrivePlan, RedriveReport } from '@litebus/redrive'
+import { definedOptions } from '@litebus/core/internal'
+import type { Approval, GroupReport, RedrivePlan, RedriveReport, RedriveRequest } from '@litebus/redrive'
 import { paceDefaults } from '@litebus/redrive/internal'
-import { countedFor } from '@litebus/operations/internal'
+import { countedFor, sumOf } from '@litebus/operations/internal'
 import { masked } from '../said.ts'
-import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import { tellUnmatched } from '../unmatched-ids.ts'
 import { UsageError } from '../usage-error.ts'
-import { approve } from './approve.ts'
+import { approve, refusalOfUser } from './approve.ts'
 import { resolveFilter, unmatchedIdsOf } from './near-match.ts'
-import type { ActOptions } from './options.ts'
-import { coversAll, isOnlyPlan } from './plans.ts'
+import { coversAll, tellLetterPlan } from './plans.ts'
 import { addReport, inRounds, unhandledGroup, unknownOutcomes } from './rounds.ts'
 import { reportTable } from './tables.ts'
-import { openTool, type OpenTool } from './tool.ts'
+import { openTool, type LetterCommand, type OpenTool } from './tool.ts'
 import { tellDatabase } from '../catalog.ts'
 
 /** Allows no change to any place. */
 const noApproval: Approval = { approver: '', reason: '', scope: [], expiresAt: new Date(0) }
 
 /** Redrives in stages. Returns whether all selected dead letters were moved. */
-export async function redrive(
-  settings: Settings,
-  terminal: Terminal,
-  { json, ...given }: ActOptions & { readonly json: boolean },
-  howToRepeat = 'repeat this command',
-): Promise<boolean> {
-  await using tool = await openTool(settings, terminal, { changes: given.dryRun !== true })
-  const { resume, movedBefore } = await resumption(given.resume, tool, terminal)
-  const options = { ...given, resume }
-  const { target, maxRedrives, watch, stages } = options
-  const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
+export async function redrive(command: LetterCommand, howToRepeat = 'repeat this command'): Promise<boolean> {
+  const { options } = command
+  await using tool = await openTool(command, options.dryRun !== true)
+  const { resume, movedBefore } = await resumption(tool)
+  const { target, alone, maxRedrives } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
+  const maxCount = movedBefore > 0 && upTo !== undefined && upTo > 0 ? upTo : undefined
   const plan = await tool.redrive.plan({
-    ...(await resolveFilter(options, tool, terminal)),
-    ...(target === undefined ? {} : { target }),
-    ...(options.alone === true && { alone: true }),
-    ...(resume === undefined ? {} : { redriveId: resume }),
-    ...(maxRedrives === undefined ? {} : { maxRedrives }),
-    ...(movedBefore > 0 && upTo !== undefined && upTo > 0 ? { maxCount: upTo } : {}),
+    ...(await resolveFilter(tool)),
+    ...definedOptions<RedriveRequest>({ target, alone, redriveId: resume, maxRedrives, maxCount }),
   })
   // The process may have been killed in its last batch, whose audit is then incomplete.
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
+  return ifApproved(plan, tool, movedBefore, (approval) => move(plan, tool, { approval, upTo, howToRepeat }))
+}
+
+/** Prints a plan and, unless the command ends there, has it approved and calls `change`. Returns whether nothing is left. */
+async function ifApproved(
+  plan: RedrivePlan,
+  tool: OpenTool,
+  movedBefore: number,
+  change: (approval: Approval) => Promise<boolean>,
+): Promise<boolean> {
+  const { settings, terminal, json, options } = tool
   if (plan.count === 0) await tool.awaitStandby()
   if (!json) await tellDatabase(settings, terminal)
   // A resumed redrive has moved some of its ids already.
-  const hasAllIds = resume !== undefined || tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
-  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
-    return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds
-  const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive', movedBefore })
+  const hasAllIds =
+    plan.request.redriveId !== undefined || tellUnmatched(await unmatchedIdsOf(plan, tool), terminal)
+  tellLetterPlan(plan, tool)
+  if (plan.count === 0) return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds
+  if (options.dryRun !== true) return (await change(await approve(plan, tool, movedBefore))) && hasAllIds
+  const refusal = await refusalOfUser(plan, tool)
+  if (refusal !== undefined) terminal.err(plain(`It would be refused: ${refusal}.`))
+  return hasAllIds
+}
+
+async function move(
+  plan: RedrivePlan,
+  tool: OpenTool,
+  { approval, upTo, howToRepeat }: { approval: Approval; upTo: number | undefined; howToRepeat: string },
+): Promise<boolean> {
+  const { terminal, json, options } = tool
+  const { watch, stages } = options
+  const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
   // Printed first, so that the operator has the id if the process is killed.
   terminal.err(`Redrive ${plan.redriveId}: if it ends early, ${howToRepeat} with --resume ${plan.redriveId}`)
   const watchMs = watch === undefined ? paceDefaults.watchMs : watch * 1000
@@ -81,22 +96,23 @@ export async function redrive(
   }
   const rounds = { redrive: tool.redrive, terminal, upTo, ratePerSecond, stopReason }
   const last = await inRounds(plan, rounds, carryOut).catch((error: unknown) => {
-    tellInterrupted(error, terminal, { count: movedInAll, verb: 'moved' })
+    tellInterrupted(error, terminal, movedInAll, 'moved')
   })
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
-  return tellResult(report, last, terminal, howToRepeat) && hasAllIds
+  return tellResult(report, last, terminal, howToRepeat)
 }
 
 /** Checks the id of `--resume`. Returns the redrive to continue, if any, and how many dead letters it has moved. */
-async function resumption(
-  id: string | undefined,
-  tool: OpenTool,
-  terminal: Terminal,
-): Promise<{ readonly resume?: string; readonly movedBefore: number }> {
+async function resumption({
+  options,
+  progressOf,
+  terminal,
+}: OpenTool): Promise<{ resume?: string; movedBefore: number }> {
+  const { resume: id } = options
   if (id === undefined) return { movedBefore: 0 }
-  const progress = await tool.progressOf(id)
+  const progress = await progressOf(id)
   if (progress === undefined) {
     throw new UsageError(
       `expected --resume with the id of a redrive that has begun, found ${plain(id)}: leave it out for a new one`,
@@ -108,11 +124,7 @@ async function resumption(
 }
 
 /** Prints an error that followed a change. Rethrows any other, whose exit code may say that nothing was changed. */
-function tellInterrupted(
-  error: unknown,
-  terminal: Terminal,
-  { count, verb }: { readonly count: number; readonly verb: 'moved' | 'deleted' },
-): void {
+function tellInterrupted(error: unknown, terminal: Terminal, count: number, verb: 'moved' | 'deleted'): void {
   if (count === 0) throw error
   terminal.err(masked(plain(error instanceof Error ? error.message : String(error))))
   terminal.err(`Before this error, at least ${String(count)} dead letters were ${verb}`)
@@ -131,7 +143,7 @@ function tellResult(
   const advanced = report.groups.reduce((sum, one) => sum + (one.advanced ?? 0), 0)
   if (advanced > 0)
     terminal.err(`Workflows that have made progress, but have not ended yet: ${String(advanced)}`)
-  const unknown = report.groups.reduce((sum, one) => sum + unknownOutcomes(one), 0)
+  const unknown = sumOf(report.groups.map(unknownOutcomes))
   if (unknown > 0)
     terminal.err(
       `The outcome of ${String(unknown)} moved messages is unknown: check that their service handles them`,
@@ -150,24 +162,13 @@ function tellResult(
 }
 
 /** Deletes dead letters. Returns whether all selected ones were deleted. */
-export async function purge(
-  settings: Settings,
-  terminal: Terminal,
-  { json, ...options }: ActOptions & { readonly json: boolean },
-): Promise<boolean> {
-  await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
-  const plan = await tool.redrive.plan({ ...(await resolveFilter(options, tool, terminal)), forPurge: true })
-  if (plan.count === 0) await tool.awaitStandby()
-  if (!json) await tellDatabase(settings, terminal)
-  const hasAllIds = tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
-  if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
-    return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds
-  const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
-  let [planned, purged] = [0, 0]
-  const last = await inRounds(
-    plan,
-    { redrive: tool.redrive, terminal, upTo: options.upTo },
-    async (round) => {
+export async function purge(command: LetterCommand): Promise<boolean> {
+  const { terminal, json, options } = command
+  await using tool = await openTool(command, options.dryRun !== true)
+  const plan = await tool.redrive.plan({ ...(await resolveFilter(tool)), forPurge: true })
+  return ifApproved(plan, tool, 0, async (approval) => {
+    let [planned, purged] = [0, 0]
+    const last = await inRounds(plan, { ...tool, upTo: options.upTo }, async (round) => {
       const earlier = purged
       const onProgress = (count: number): void => {
         purged = earlier + count
@@ -175,11 +176,11 @@ export async function purge(
       }
       planned += round.count
       return (await tool.redrive.purge(round, { approval, onProgress })) === round.count
-    },
-  ).catch((error: unknown) => {
-    tellInterrupted(error, terminal, { count: purged, verb: 'deleted' })
+    }).catch((error: unknown) => {
+      tellInterrupted(error, terminal, purged, 'deleted')
+    })
+    if (last === undefined) return false
+    terminal.out(json ? toJson({ purged }) : `${countedFor('redrive', purged)} deleted.`)
+    return coversAll(last, terminal) && purged === planned
   })
-  if (last === undefined) return false
-  terminal.out(json ? toJson({ purged }) : `${countedFor('redrive', purged)} deleted.`)
-  return coversAll(last, terminal) && purged === planned && hasAllIds
 }

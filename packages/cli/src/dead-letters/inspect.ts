@@ -1,21 +1,18 @@
+import { definedOptions } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterOverview } from '@litebus/redrive'
 import { listingDefaults, maxLimit } from '@litebus/redrive/internal'
-import type { Settings } from '../settings.ts'
-import { plain, json as toJson, type Terminal } from '../terminal.ts'
+import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { resolveFilter } from './near-match.ts'
 import { spellingsOf, type LetterOptions } from './options.ts'
 import { groupTable, letterTable, tellErrors } from './tables.ts'
-import { openTool, isStore } from './tool.ts'
+import { isStore, openTool, type LetterCommand } from './tool.ts'
 
 /** Prints dead letters grouped by cause. */
-export async function groups(
-  settings: Settings,
-  terminal: Terminal,
-  { json, ...options }: LetterOptions & { readonly json: boolean },
-): Promise<void> {
-  await using tool = await openTool(settings, terminal)
-  const overview = await tool.redrive.groups(await resolveFilter(options, tool, terminal))
+export async function groups(command: LetterCommand): Promise<void> {
+  const { terminal, json, options } = command
+  await using tool = await openTool(command)
+  const overview = await tool.redrive.groups(await resolveFilter(tool))
   if (json) {
     terminal.out(toJson(overview))
     assertRead(overview)
@@ -51,13 +48,10 @@ function assertRead({ unread }: Pick<DeadLetterOverview, 'unread'>): void {
 }
 
 /** Prints one row per dead letter. */
-export async function list(
-  settings: Settings,
-  terminal: Terminal,
-  { json, ...options }: LetterOptions & { readonly json: boolean },
-): Promise<void> {
-  await using tool = await openTool(settings, terminal)
-  const letters = await tool.redrive.list(await resolveFilter(options, tool, terminal))
+export async function list(command: LetterCommand): Promise<void> {
+  const { terminal, json, options } = command
+  await using tool = await openTool(command)
+  const letters = await tool.redrive.list(await resolveFilter(tool))
   if (json) terminal.out(toJson(letters))
   else terminal.out(letters.length === 0 ? noneOf(options) : letterTable(letters, terminal))
   if (letters.length === (options.limit ?? listingDefaults.limit)) {
@@ -66,26 +60,14 @@ export async function list(
   }
 }
 
-/** The command-line options of `show`. */
-export interface ShowOptions {
-  readonly headers?: boolean
-  readonly limit?: number
-}
-
 type Shown = DeadLetter & { readonly headers?: Readonly<Record<string, string>> | undefined }
 
 /** Prints the dead letters with an id, or else with that sender's id, without their payloads. */
-export async function show(
-  settings: Settings,
-  terminal: Terminal,
-  {
-    json,
-    messageId,
-    headers = false,
-    ...limit
-  }: ShowOptions & { readonly json: boolean; readonly messageId: string },
-): Promise<void> {
-  await using tool = await openTool(settings, terminal)
+export async function show(command: LetterCommand): Promise<void> {
+  const { terminal, json, options, argument: messageId = '' } = command
+  const { headers = false } = options
+  const limit = definedOptions({ limit: options.limit })
+  await using tool = await openTool(command)
   const { redrive, operations } = tool
   const ids = spellingsOf(messageId)
   let letters = await redrive.list({ messageIds: ids, ...limit })

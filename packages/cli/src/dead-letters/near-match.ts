@@ -1,10 +1,12 @@
+import type { Mutable } from '@litebus/core/adapter'
+import { dashed } from '@litebus/operations/internal'
 import type { RedrivePlan } from '@litebus/redrive'
 import { maxLimit } from '@litebus/redrive/internal'
 import { type MessageSelection } from '@litebus/operations'
 import { definedOptions } from '@litebus/core/internal'
-import { dashed, quoted } from '../command-line.ts'
+import { optionsOf } from '../command-line.ts'
 import type { Terminal } from '../terminal.ts'
-import { filterOf, spellingsOf, type ActOptions } from './options.ts'
+import { filterOf, spellingsOf } from './options.ts'
 import { isStore, type OpenTool } from './tool.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -21,12 +23,10 @@ const textFields = Object.keys(flags) as (keyof typeof flags)[]
 
 /** The filter of a command. */
 export async function resolveFilter(
-  options: ActOptions,
   tool: OpenTool,
-  terminal: Terminal,
 ): Promise<Filter & { readonly selection?: MessageSelection }> {
-  const filter = await nearestFilter(options, tool, terminal)
-  const { why, payload, encryptionKey, correlationId, idempotencyKey } = options
+  const filter = await nearestFilter(tool)
+  const { why, payload, encryptionKey, correlationId, idempotencyKey } = tool.options
   const selection = definedOptions<MessageSelection>({
     why,
     payload,
@@ -45,13 +45,12 @@ export async function resolveFilter(
 /** The ids of a command that select none of the dead letters of its plan, in any spelling, nor as those of senders. */
 export async function unmatchedIdsOf(
   { request, unmatchedIds = [], cutOff }: RedrivePlan,
-  { message: given = [] }: ActOptions,
-  { redrive, places }: OpenTool,
+  { redrive, places, options }: OpenTool,
 ): Promise<string[]> {
   // They may be among the dead letters that were not read.
   if (cutOff.length > 0) return []
-  const matched = new Set(request.messageIds)
-  for (const id of unmatchedIds) matched.delete(id)
+  const given = options.message ?? []
+  const matched = new Set(request.messageIds).difference(new Set(unmatchedIds))
   const unmatched = (): string[] =>
     given.filter((id) => id.trim() !== '' && !spellingsOf(id).some((one) => matched.has(one)))
   const sourceIds = unmatched().flatMap(spellingsOf)
@@ -66,11 +65,7 @@ export async function unmatchedIdsOf(
  * as the sender's, a key without surrounding spaces. A script only gets a warning, since it may repeat a command that
  * has finished. Queues are not read an extra time.
  */
-async function nearestFilter(
-  options: ActOptions,
-  { redrive, places }: OpenTool,
-  terminal: Terminal,
-): Promise<Filter> {
+async function nearestFilter({ redrive, places, options, terminal }: OpenTool): Promise<Filter> {
   const exact = filterOf(options, terminal)
   const { messageIds, orderingKeys, ...rest } = exact
   const matches = async (filter: Filter): Promise<boolean> =>
@@ -80,25 +75,18 @@ async function nearestFilter(
   // The command itself reports a store that cannot be read.
   if (await matches(exact).catch(() => true)) return exact
 
-  let near: Filter = { ...rest, ...(orderingKeys && { orderingKeys: orderingKeys.map((key) => key.trim()) }) }
+  const near: Mutable<Filter> = { ...rest }
+  if (orderingKeys !== undefined) near.orderingKeys = orderingKeys.map((key) => key.trim())
   if (messageIds !== undefined) {
     const copies = await redrive.list({ ...near, sourceIds: messageIds, limit: maxLimit })
-    near = {
-      ...near,
-      messageIds: copies.length === 0 ? messageIds : copies.map(({ messageId }) => messageId),
-    }
+    near.messageIds = copies.length === 0 ? messageIds : copies.map(({ messageId }) => messageId)
   }
   if (!(await matches(near))) {
     await tellOtherFlags(exact, matches, terminal)
     return exact
   }
 
-  const meant = Object.entries({
-    key: near.orderingKeys,
-    message: near.messageIds,
-  })
-    .flatMap(([flag, values = []]) => values.map((value) => `--${flag} ${quoted(value)}`))
-    .join(' ')
+  const meant = optionsOf({ key: near.orderingKeys, message: near.messageIds }).join(' ')
   const isScript = options.confirm !== undefined
   terminal.err(
     isScript
@@ -120,7 +108,7 @@ async function tellOtherFlags(
     for (const other of textFields.filter((name) => name !== 'groups' && !(name in filter)))
       if (await matches({ ...rest, [other]: values }).catch(() => false))
         terminal.err(
-          `Instead of --${flags[given]}, this has matches: ${values.map((value) => `--${flags[other]} ${quoted(value)}`).join(' ')}`,
+          `Instead of --${flags[given]}, this has matches: ${optionsOf({ [flags[other]]: values }).join(' ')}`,
         )
   }
 }

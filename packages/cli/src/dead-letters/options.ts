@@ -1,6 +1,7 @@
-import { isUuid } from '@litebus/core/internal'
+import { definedOptions, isUuid } from '@litebus/core/internal'
 import type { MessageSelection } from '@litebus/operations'
 import type { DeadLetterFilter } from '@litebus/redrive'
+import type { ActionOptions } from '../operations/perform.ts'
 import { trimmedIds } from '../option-parsers.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
@@ -27,8 +28,9 @@ export interface LetterOptions extends Pick<
   readonly limit?: number
 }
 
-/** The command-line options of `redrive` and `purge`. */
-export interface ActOptions extends LetterOptions {
+/** The command-line options of `show`, `redrive` and `purge`. */
+export interface ActOptions extends LetterOptions, ActionOptions {
+  readonly headers?: boolean
   readonly target?: string
   readonly resume?: string | undefined
   readonly rate?: number
@@ -37,52 +39,32 @@ export interface ActOptions extends LetterOptions {
   readonly alone?: boolean
   readonly watch?: number
   readonly stages?: boolean
-  readonly dryRun?: boolean
-  readonly approver?: string
-  readonly reason?: string
-  readonly confirm?: number
-  readonly upTo?: number
 }
 
 /** Converts the options to a filter, and prints how their times were read. */
 export function filterOf(
-  {
-    cause,
-    handlerGroup,
-    error,
-    key,
-    group,
-    place,
-    contract,
-    tenant,
-    message,
-    offsets,
-    limit,
-    outbox = false,
-    ...period
-  }: LetterOptions,
+  options: LetterOptions,
   terminal: Terminal,
 ): DeadLetterFilter & { readonly limit?: number } {
+  const { group, handlerGroup = group, place, outbox = false } = options
   const former = group?.find((name) => /^[0-9a-f]{8}$/u.test(name))
   if (former !== undefined)
     throw new UsageError(
       `expected --group to name a handler group, found ${former}, which looks like a cause: pass it as --cause, or else as --handler-group`,
     )
-  const handlerGroups = handlerGroup ?? group
-  return {
-    ...(handlerGroups === undefined ? {} : { handlerGroups }),
-    ...(error === undefined ? {} : { errors: error }),
-    ...(key === undefined ? {} : { orderingKeys: key }),
-    ...(cause === undefined ? {} : { groups: cause }),
-    ...(place === undefined ? {} : { places: place }),
-    ...(contract === undefined ? {} : { contracts: contract }),
-    ...(tenant === undefined ? {} : { tenants: tenant }),
-    ...(message === undefined ? {} : { messageIds: message.flatMap(spellingsOf) }),
-    ...(offsets === undefined ? {} : { offsets: offsets.map(rangeOf) }),
-    ...(outbox && { places: ['outbox', ...(place ?? [])] }),
-    ...periodOf(period, terminal),
-    ...(limit === undefined ? {} : { limit }),
-  }
+  return definedOptions<ReturnType<typeof filterOf>>({
+    handlerGroups: handlerGroup,
+    errors: options.error,
+    orderingKeys: options.key,
+    groups: options.cause,
+    places: outbox ? ['outbox', ...(place ?? [])] : place,
+    contracts: options.contract,
+    tenants: options.tenant,
+    messageIds: options.message?.flatMap(spellingsOf),
+    offsets: options.offsets?.map(rangeOf),
+    ...periodOf(options, terminal),
+    limit: options.limit,
+  })
 }
 
 function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number] {

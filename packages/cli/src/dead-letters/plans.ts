@@ -1,8 +1,8 @@
 import type { RedrivePlan } from '@litebus/redrive'
 import { maxLimit } from '@litebus/redrive/internal'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
-import type { ActOptions } from './options.ts'
 import { groupTable, tellErrors } from './tables.ts'
+import type { LetterCommand } from './tool.ts'
 
 /**
  * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
@@ -25,28 +25,19 @@ export function coversAll(
   return cutOff.length + refusedCount + omittedCount === 0
 }
 
-/** Prints a plan. Returns true if the command ends there: it is a dry run, or there is nothing to do. */
-export function isOnlyPlan(
-  plan: RedrivePlan,
-  terminal: Terminal,
-  {
-    json,
-    none,
-    dryRun = false,
-    confirm = 0,
-    resume,
-  }: ActOptions & { readonly json: boolean; readonly none: string },
-): boolean {
-  const isAll = dryRun || plan.count === 0
+/** Prints a plan. With `--json`, it is the output only if the command ends there. */
+export function tellLetterPlan(plan: RedrivePlan, { terminal, json, options }: LetterCommand): void {
+  const { dryRun = false, confirm = 0 } = options
+  const { forPurge = false, redriveId: resume } = plan.request
+  const none = forPurge ? 'Nothing would be deleted.' : 'Nothing would move.'
   for (const note of plan.notes) terminal.err(plain(note))
-  if (!json) {
-    const withTargets = plan.request.forPurge !== true
-    terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal, { withTargets }))
-  } else if (isAll) terminal.out(toJson(plan))
+  if (!json)
+    terminal.out(plan.count === 0 ? none : groupTable(plan.groups, terminal, { withTargets: !forPurge }))
+  else if (dryRun || plan.count === 0) terminal.out(toJson(plan))
   tellErrors(plan.groups, terminal)
   tellRefused(plan, terminal)
   const foundNothing = plan.count + plan.refusedCount + (plan.skippedCount ?? 0) + plan.cutOff.length === 0
-  if (foundNothing && !json && plan.request.forPurge !== true && resume === undefined)
+  if (foundNothing && !json && !forPurge && resume === undefined)
     terminal.err('A redrive moves only dead letters. To run succeeded messages again, use litebus rerun.')
   if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {
     // Not an error, since a script may repeat a command that has finished.
@@ -54,13 +45,11 @@ export function isOnlyPlan(
       `Warning: expected ${String(confirm)} dead letters as confirmed, found none: check the filter, and repeat an option to give several values`,
     )
   }
-  return isAll
 }
 
 /** Prints the dead letters that the plan excludes, grouped by reason. */
 export function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Terminal): void {
-  for (const reason of new Set(refused.map((one) => one.reason))) {
-    const [first, ...others] = refused.filter((one) => one.reason === reason)
+  for (const [reason, [first, ...others]] of Map.groupBy(refused, (one) => one.reason)) {
     const who = plain(first?.letter.messageId ?? '')
     terminal.err(
       others.length === 0

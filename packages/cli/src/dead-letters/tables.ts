@@ -13,7 +13,7 @@ export function letterTable(letters: readonly DeadLetter[], terminal: Terminal):
       { title: 'place', value: ({ place }) => place },
       partitionColumn(({ storePartition: partition }) => ({ partition })),
       { title: 'contract', value: ({ contract }) => contract },
-      ...handlerGroupColumn(letters),
+      handlerGroupColumn(letters),
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'attempts', value: ({ attempts }) => attempts },
       { title: 'dead for', value: ({ deadSince }) => sinceOf(deadSince) },
@@ -35,12 +35,10 @@ export function tellErrors(rows: DeadLetterOverview['groups'], terminal: Termina
   }
 }
 
-/** No column if all rows belong to the default group. */
-function handlerGroupColumn(
-  rows: readonly { readonly handlerGroup?: string }[],
-): readonly Column<{ readonly handlerGroup?: string }>[] {
-  if (rows.every(({ handlerGroup }) => handlerGroup === undefined)) return []
-  return [{ title: 'handler group', value: ({ handlerGroup = defaultGroup }) => handlerGroup }]
+/** It is hidden if all rows belong to the default group. */
+function handlerGroupColumn<Row extends Pick<DeadLetter, 'handlerGroup'>>(rows: readonly Row[]): Column<Row> {
+  const isHidden = rows.every(({ handlerGroup }) => handlerGroup === undefined)
+  return { title: 'handler group', value: ({ handlerGroup = defaultGroup }) => handlerGroup, isHidden }
 }
 
 /** One row per cause. */
@@ -54,11 +52,13 @@ export function groupTable(
     [
       { title: 'cause', value: ({ groupId }) => groupId },
       { title: 'place', value: ({ place }) => place },
-      ...(rows.some(({ place, origin }) => origin !== place)
-        ? [{ title: 'origin', value: ({ origin }: { origin: string }) => origin }]
-        : []),
+      {
+        title: 'origin',
+        value: ({ origin }) => origin,
+        isHidden: rows.every((row) => row.origin === row.place),
+      },
       { title: 'contract', value: ({ contract }) => contract },
-      ...handlerGroupColumn(rows),
+      handlerGroupColumn(rows),
       { title: 'category', value: ({ failure }) => failure.category },
       { title: 'code', value: ({ failure }) => failure.code },
       { title: 'count', value: ({ count }) => count },
@@ -66,14 +66,7 @@ export function groupTable(
       { title: 'newest', value: ({ newest }) => sinceOf(newest) },
       { title: 'attempts', value: ({ attempts }) => attempts },
       { title: 'redrives', value: ({ redrives }) => redrives },
-      ...(withTargets
-        ? [
-            {
-              title: 'goes to',
-              value: ({ targets = [] }: { targets?: readonly string[] }) => targets.join(', '),
-            },
-          ]
-        : []),
+      { title: 'goes to', value: ({ targets = [] }) => targets.join(', '), isHidden: !withTargets },
       { title: 'error', value: ({ errorText = '' }) => errorText },
     ],
     terminal,

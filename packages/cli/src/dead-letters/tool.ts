@@ -1,13 +1,22 @@
-import { silentLogger, type Logger, type Transport } from '@litebus/core'
+import { definedOptions } from '@litebus/core/internal'
 import type { Operations } from '@litebus/operations'
-import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
+import {
+  type BrokerPlaceOptions,
+  brokerPlace,
+  createRedrive,
+  memoryAudit,
+  type DeadLetterPlace,
+  type Redrive,
+} from '@litebus/redrive'
 import { sessionOf } from '../catalog.ts'
 import { openQueueBrokers } from '../connections.ts'
+import type { Invocation } from '../operations/invocation.ts'
 import { openStorage, type OpenStorage } from '../storages.ts'
 import type { Settings } from '../settings.ts'
-import { plain, type Terminal } from '../terminal.ts'
+import { plain, warningsTo } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { openOperations } from '../operations/options.ts'
+import type { ActOptions } from './options.ts'
 
 interface Progress {
   isPurge: boolean
@@ -15,8 +24,14 @@ interface Progress {
   moved: number
 }
 
-/** The redrive tool, opened on all configured places. */
-export interface OpenTool extends AsyncDisposable {
+/** One run of a `dead-letters` command. */
+export type LetterCommand = Pick<
+  Invocation<ActOptions>,
+  'settings' | 'terminal' | 'json' | 'options' | 'argument'
+>
+
+/** A command with the redrive tool, opened on all configured places. */
+export interface OpenTool extends LetterCommand, AsyncDisposable {
   /** What the audit shows of a redrive or purge; undefined if it has not begun. */
   readonly progressOf: (redriveId: string) => Promise<Progress | undefined>
   readonly redrive: Redrive
@@ -25,7 +40,7 @@ export interface OpenTool extends AsyncDisposable {
   /** Undefined without a database. */
   readonly operations: Operations | undefined
   /** All configured places. */
-  readonly places: readonly Pick<DeadLetterPlace, 'name' | 'principal'>[]
+  readonly places: readonly { readonly name: string; readonly principal?: string | undefined }[]
   /**
    * Names of the places whose broker connection has no known user. The database user, who writes the audit log, is
    * checked instead.
@@ -39,75 +54,55 @@ export function isStore(place: string): place is 'inbox' | 'outbox' {
 }
 
 /** Opens all places. Queues can be read without a database, unless the command `changes` them. */
-export async function openTool(
-  settings: Settings,
-  terminal: Terminal,
-  { changes = false }: { readonly changes?: boolean } = {},
-): Promise<OpenTool> {
-  const { queue = [], keepsReturned } = settings
-  const storage = await openStorageIfNeeded(settings, changes)
-  const transports: Transport[] = []
-  const close = async (): Promise<void> => {
-    await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
+export async function openTool(command: LetterCommand, changes = false): Promise<OpenTool> {
+  const { settings, terminal } = command
+  const { queue = [], keepsReturned, service } = settings
+  await using opened = new AsyncDisposableStack()
+  const storage = opened.use(await openStorageIfNeeded(settings, changes))
+  const { user = await homeUserOf(settings) } = (await sessionOf(settings)) ?? {}
+  const brokers = await openQueueBrokers(settings, terminal)
+  const places: DeadLetterPlace[] = []
+  const withoutUser: string[] = []
+  for (const { transport } of brokers) opened.defer(() => transport.close())
+  for (const { name: broker, transport, user: own } of brokers)
+    for (const source of queue) {
+      const name = `${broker}:${source}`
+      const options = { inbox: storage?.inbox, service, keepsReturned, principal: own ?? user }
+      if (own === undefined) withoutUser.push(name)
+      places.push(brokerPlace(definedOptions<BrokerPlaceOptions>({ transport, source, name, ...options })))
+    }
+  const logger = warningsTo(terminal, (line) => plain(line))
+  const operations = storage && (await openOperations({ storage, settings }, { places, logger }))
+  const audit = storage?.redriveAudit ?? memoryAudit()
+  if (storage === undefined) {
+    const onKafka = brokers.some(({ transport }) => transport.system === 'kafka')
+      ? ', so redriven Kafka records may be listed'
+      : ''
+    terminal.err(`No database is set: inbox, outbox and the redrive audit are not read${onKafka}`)
   }
-  try {
-    const { user = await homeUserOf(settings) } = (await sessionOf(settings)) ?? {}
-    const principal = user === undefined ? {} : { principal: user }
-    const places: DeadLetterPlace[] = []
-    const withoutUser: string[] = []
-    for (const broker of await openQueueBrokers(settings, terminal)) {
-      const { transport } = broker
-      transports.push(transport)
-      const shared = {
-        ...(storage === undefined ? {} : { inbox: storage.inbox }),
-        ...(settings.service === undefined ? {} : { service: settings.service }),
-        ...(keepsReturned === undefined ? {} : { keepsReturned }),
-        ...(broker.user === undefined ? principal : { principal: broker.user }),
+  const redrive = operations?.deadLetters ?? createRedrive({ places, audit, logger })
+  const resources = opened.move()
+  return {
+    ...command,
+    redrive,
+    async awaitStandby() {
+      if (changes) await storage?.operations.awaitStandby?.()
+    },
+    operations,
+    async progressOf(redriveId) {
+      let progress: Progress | undefined
+      for await (const { step, target } of audit.read({ redriveId })) {
+        progress ??= { isPurge: true, moved: 0 }
+        // The records of a purge have no target.
+        if (target === undefined) continue
+        progress.isPurge = false
+        if (step === 'settled') progress.moved += 1
       }
-      for (const source of queue) {
-        const name = `${broker.name}:${source}`
-        if (broker.user === undefined) withoutUser.push(name)
-        places.push(brokerPlace({ transport, source, name, ...shared }))
-      }
-    }
-    const logger: Logger = {
-      ...silentLogger,
-      warn: (line) => {
-        terminal.err(plain(line))
-      },
-    }
-    const operations = storage && (await openOperations({ storage, settings }, { places, logger }))
-    const audit = storage?.redriveAudit ?? memoryAudit()
-    if (storage === undefined) {
-      const onKafka = transports.some(({ system }) => system === 'kafka')
-        ? ', so redriven Kafka records may be listed'
-        : ''
-      terminal.err(`No database is set: inbox, outbox and the redrive audit are not read${onKafka}`)
-    }
-    return {
-      redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
-      async awaitStandby() {
-        if (changes) await storage?.operations.awaitStandby?.()
-      },
-      operations,
-      async progressOf(redriveId) {
-        let progress: Progress | undefined
-        for await (const { step, target } of audit.read({ redriveId })) {
-          progress ??= { isPurge: true, moved: 0 }
-          // The records of a purge have no target.
-          if (target === undefined) continue
-          progress.isPurge = false
-          if (step === 'settled') progress.moved += 1
-        }
-        return progress
-      },
-      places: [{ name: 'inbox', ...principal }, { name: 'outbox', ...principal }, ...places],
-      withoutUser,
-      [Symbol.asyncDispose]: close,
-    }
-  } catch (error) {
-    await close()
-    throw error
+      return progress
+    },
+    places: [{ name: 'inbox', principal: user }, { name: 'outbox', principal: user }, ...places],
+    withoutUser,
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
   }
 }
 

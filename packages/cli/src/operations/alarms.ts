@@ -2,7 +2,7 @@ import type { Finding } from '@litebus/operations'
 import { commandLine, type Flags } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
-import { withServices } from './services.ts'
+import { openServices } from './services.ts'
 import { actorOf } from '../confirmation.ts'
 
 /** Ends the alarms of the named streams and queues, or all that the instances report. */
@@ -41,13 +41,13 @@ export function alarmCommands(
 export async function findSenders(invocation: Invocation): Promise<readonly Flags[]> {
   const own = await invocation.storage.operations.instances()
   const handled = new Set(own.flatMap(({ handles }) => handles))
-  return withServices(invocation, [], async (services) => {
-    const senders: Flags[] = []
-    for (const { storage, scope } of services.values()) {
-      // The user may have no rights in another service.
-      const instances = await storage.operations.instances().catch(() => [])
-      if (instances.some(({ sends }) => sends.some((name) => handled.has(name)))) senders.push(scope)
-    }
-    return senders
-  })
+  await using opened = new AsyncDisposableStack()
+  const services = await openServices(invocation, [], opened)
+  const senders: Flags[] = []
+  for (const { storage, scope } of services.values()) {
+    // The user may have no rights in another service.
+    const instances = await storage.operations.instances().catch(() => [])
+    if (instances.some(({ sends }) => sends.some((name) => handled.has(name)))) senders.push(scope)
+  }
+  return senders
 }

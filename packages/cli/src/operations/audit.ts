@@ -6,10 +6,9 @@ import type {
   MessageDetails,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry, describeLimits, totalOf } from '@litebus/operations/internal'
-import { dashed } from '../command-line.ts'
+import { dashed, describeLimits, nameOfEntry, totalOf } from '@litebus/operations/internal'
 import { partitionColumn } from '../partitions/column.ts'
-import { plain } from '../terminal.ts'
+import { paragraph } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import type { SelectionOptions } from './selection.ts'
 import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
@@ -39,19 +38,15 @@ export async function audit(
   const page = await fullPage(options, (range) => operations.auditTrail({ ...criteria, ...range }))
   const items: Entry[] = []
   for (const entry of page.items) {
-    if ('messageIds' in entry)
-      items.push({
-        ...entry,
-        action: nameOfEntry(entry),
-        count: entry.count ?? entry.messageIds.length,
-      })
+    const action = nameOfEntry(entry)
+    if ('messageIds' in entry) items.push({ ...entry, action, count: entry.count ?? entry.messageIds.length })
     else if ('override' in entry)
       items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
     else if (entry.action === 'acknowledge') items.push({ ...entry, subject: entry.name })
     else if ('redriveId' in entry)
       items.push({
         ...entry,
-        ...('sentContract' in entry && { action: nameOfEntry(entry), subject: entry.sentContract }),
+        ...('sentContract' in entry && { action, subject: entry.sentContract }),
         ...(ids && { messageIds: await settledBy(invocation, entry.redriveId) }),
       })
     else items.push(entry)
@@ -79,9 +74,8 @@ export async function audit(
   )
   if (!ids || invocation.json) return
   for (const { at, action, count = 0, messageIds = [] } of items) {
-    const heading = `\n${timeOf(at)} ${dashed(action)}, ${String(messageIds.length)} of ${String(count)} messages:`
-    if (messageIds.length > 0)
-      invocation.terminal.out([heading, ...messageIds.map((id) => plain(id))].join('\n  '))
+    const heading = `${timeOf(at)} ${dashed(action)}, ${String(messageIds.length)} of ${String(count)} messages:`
+    if (messageIds.length > 0) invocation.terminal.out(`\n${paragraph(heading, ...messageIds)}`)
   }
 }
 

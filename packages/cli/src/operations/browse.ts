@@ -1,6 +1,13 @@
 import { pausedContractsOf } from '@litebus/core/internal'
-import type { MessageSelection, PageRequest, Operations, WorkCount, KeyCriteria } from '@litebus/operations'
-import { noteOnGaps, stateNames } from '@litebus/operations/internal'
+import type {
+  GroupOverview,
+  KeyCriteria,
+  MessageSelection,
+  Operations,
+  PageRequest,
+  WorkCount,
+} from '@litebus/operations'
+import { hasOnlySteps, noteOnGaps, stateNames, sumOf } from '@litebus/operations/internal'
 import { countCell } from '../count-cell.ts'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'
@@ -55,23 +62,20 @@ export async function messages(
     ])
       invocation.terminal.err(line)
   }
-  if (
-    selection.state === 'retryScheduled' &&
-    selection.axis === 'inbox' &&
-    (selection.why ?? selection.activity) === undefined &&
-    !invocation.json
-  )
-    invocation.terminal.err(
-      `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, activity: 'retry' }), ...invocation.scope })}`,
-    )
-  if (
-    [selection.state, selection.why].includes('cancelled') &&
-    selection.outcome === undefined &&
-    selection.axis === 'inbox' &&
-    !invocation.json
-  )
-    invocation.terminal.err(
-      `This lists only what an operator has cancelled, and a redrive can still run. For all cancelled jobs: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: undefined, outcome: 'cancelled' }), ...invocation.scope })}`,
+  const tellOther = (text: string, other: Parameters<typeof flagsOf>[0]): void => {
+    const flags = {
+      ...flagsOf({ ...selection, state: undefined, why: undefined, ...other }),
+      ...invocation.scope,
+    }
+    if (selection.axis === 'inbox' && !invocation.json)
+      invocation.terminal.err(`${text}: ${commandLine('messages', undefined, flags)}`)
+  }
+  if (selection.state === 'retryScheduled' && (selection.why ?? selection.activity) === undefined)
+    tellOther('Workflows that retry a step count as waiting', { activity: 'retry' })
+  if ([selection.state, selection.why].includes('cancelled') && selection.outcome === undefined)
+    tellOther(
+      'This lists only what an operator has cancelled, and a redrive can still run. For all cancelled jobs',
+      { outcome: 'cancelled' },
     )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)
@@ -110,8 +114,8 @@ async function countAtNoStep(
   selection: MessageSelection,
   bySteps: readonly WorkCount[],
 ): Promise<WorkCount[]> {
-  const sumOf = (all: readonly WorkCount[]): number => all.reduce((sum, { count }) => sum + count, 0)
-  const count = sumOf(await operations.counts('state', selection)) - sumOf(bySteps)
+  const totalOf = (all: readonly WorkCount[]): number => sumOf(all.map(({ count }) => count))
+  const count = totalOf(await operations.counts('state', selection)) - totalOf(bySteps)
   return count > 0 ? [{ name: bySteps.length < 100 ? '(no step)' : '(another step, or none)', count }] : []
 }
 
@@ -141,6 +145,10 @@ export async function heldKeys(invocation: Invocation<SelectionOptions & PageReq
 export async function groups(invocation: Invocation<SelectionOptions>): Promise<void> {
   const { operations, options, scope, storage, terminal } = invocation
   const items = await operations.groups(axisOf(options))
+  const instances = await storage.operations.instances()
+  // No store counts the running steps of a group.
+  const runningOf = (row: GroupOverview) =>
+    hasOnlySteps(instances, row.group) && row.leased === 0 ? '-' : countCell(row.leased, row)
   const [largest] = items
     .flatMap(({ group, tenants }) => tenants.map(({ name, count }) => ({ group, name, count })))
     .sort((one, other) => other.count - one.count)
@@ -153,7 +161,7 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         { title: 'group', value: ({ group }) => group },
         { title: 'instances', value: ({ instances }) => instances },
         { title: 'waiting', value: (row) => countCell(row.awaiting + (row.waitingSteps ?? 0), row) },
-        { title: 'running', value: (row) => countCell(row.leased, row) },
+        { title: 'running', value: runningOf },
         { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
         { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },

@@ -2,7 +2,7 @@ import { cancelledByOperator } from '@litebus/core/internal'
 import type { Finding } from '@litebus/operations'
 import { kindOfPlace, otherInstallations, unselectedInstallations } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
-import { json as toJson, plain } from '../terminal.ts'
+import { json as toJson, paragraph, plain } from '../terminal.ts'
 import { withoutKnownTransport } from '../transport-location.ts'
 import { alarmCommands, findSenders } from './alarms.ts'
 import { describeFailingStep, findFailingSteps } from './failing-steps.ts'
@@ -37,9 +37,7 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
     })),
   )
   const paragraphs = advised.map(({ severity, check, problem, remedy, commands: lines = [] }) =>
-    [`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines]
-      .map((line) => plain(line))
-      .join('\n  '),
+    paragraph(`${severity} (${check}): ${problem}`, ...remedy.split('\n'), ...lines),
   )
   // These are no findings, since scripts rely on the exit code 0 of a service that retries. A finding names a store that cannot be read.
   const failingSteps = await findFailingSteps(invocation).catch(() => [])

@@ -1,5 +1,7 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
+import { sumOf, textFields } from '@litebus/operations/internal'
+import { portionsOf } from '@litebus/processing/internal'
 import { flagOf, tellDatabase } from '../catalog.ts'
 import { planLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount, approvalOf } from '../confirmation.ts'
@@ -51,9 +53,7 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   let result = await operations.previewErasure(erasure)
   if (!json) await tellDatabase(settings, terminal)
   // The number of remnants changes all the time, so a script could not confirm it. A result belongs to the row of its child.
-  const count = Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }).reduce(
-    (sum, one) => sum + one,
-  )
+  const count = sumOf(Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }))
   terminal.err(
     `Rows to erase, without remnants: ${String(count)}. They cannot be restored, redriven or replayed.`,
   )
@@ -68,7 +68,7 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   if (approval !== undefined) {
     if (confirm === undefined) terminal.err(tableOf(result, 'to erase'))
     if (confirm === undefined) tellWarnings(invocation, result)
-    await confirmCount(terminal, { count, confirm, purpose: 'confirm' })
+    await confirmCount(invocation, count)
     result = await operations.erase(erasure, approval)
   }
   terminal.out(json ? toJson(result) : tableOf(result, dryRun ? 'to erase' : 'erased'))
@@ -146,18 +146,12 @@ async function tellReceivers(
     terminal.err(
       'Other services may have follow-ups that this selection does not find. Read the following plan for each receiver, including receivers that are not listed here, and then repeat it without --dry-run:',
     )
-  for (let start = 0; start < published.length; start += mostIds) {
-    const sent = {
-      ids: published.slice(start, start + mostIds),
-      followUps: true,
-      cancelUnfinished: erasure.cancelUnfinished,
-    }
-    const known = await receiversOf(settings, sent.ids)
-    const receivers = known.map((service) => ({ ...scope, [flagOf(settings)]: undefined, service }))
-    for (const receiver of receivers.length > 0
-      ? receivers
-      : [{ database: 'RECEIVER_URL', service: 'RECEIVER' }])
-      terminal.err(`  ${commandFor(sent, options, receiver)}`)
+  for (const ids of portionsOf(published, mostIds)) {
+    const sent = { ids, followUps: true, cancelUnfinished: erasure.cancelUnfinished }
+    const known = await receiversOf(settings, ids)
+    const receivers: Flags[] = known.map((service) => ({ ...scope, [flagOf(settings)]: undefined, service }))
+    if (known.length === 0) receivers.push({ database: 'RECEIVER_URL', service: 'RECEIVER' })
+    for (const receiver of receivers) terminal.err(`  ${commandFor(sent, options, receiver)}`)
   }
 }
 
@@ -167,13 +161,10 @@ async function tellNoMatch(
   { orderingKey, correlationId, tenant }: Erasure,
 ): Promise<void> {
   terminal.err('Warning: no content matches. Values are compared exactly, including spaces.')
-  const given = { key: orderingKey, 'correlation-id': correlationId }
+  const given = { orderingKey, correlationId }
   const value = (orderingKey ?? correlationId ?? tenant)?.trim()
   if (!value) return
-  for (const [flag, field] of [
-    ['key', 'orderingKey'],
-    ['correlation-id', 'correlationId'],
-  ] as const)
-    if (given[flag] !== value && (await operations.find(value, { by: [field], limit: 1 })).items.length > 0)
-      terminal.err(`This has matches: --${flag} ${quoted(value)}`)
+  for (const field of ['orderingKey', 'correlationId'] as const)
+    if (given[field] !== value && (await operations.find(value, { by: [field], limit: 1 })).items.length > 0)
+      terminal.err(`This has matches: --${textFields[field].parameter} ${quoted(value)}`)
 }

@@ -1,7 +1,7 @@
 /* Finds the steps that fail in many workflows. Such workflows count as waiting, so no stall and no dead letter reveals them. */
 import type { ExplainedMessage } from '@litebus/operations'
 import { commandLine, type Flags } from '../command-line.ts'
-import { plain } from '../terminal.ts'
+import { paragraph } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 
 /** A busy service always has single retries. */
@@ -40,12 +40,10 @@ export async function findFailingSteps(invocation: Invocation): Promise<FailingS
 /** The paragraph of `doctor` on one step. */
 export function describeFailingStep({ step, count, example }: FailingStep, scope: Flags): string {
   const { id, contract, code, text } = example
-  return [
+  return paragraph(
     `The step ${JSON.stringify(step)} keeps failing: ${String(count)} workflows wait for its next attempt.`,
     `The last error of ${id} (${contract}) is ${code}${text === undefined ? '' : `: ${text}`}`,
     'If the step calls a provider, follow the runbook "A provider is down" of the manual.',
     commandLine('messages', undefined, { why: 'step-retry', step, ...scope }),
-  ]
-    .map((line) => plain(line))
-    .join('\n  ')
+  )
 }

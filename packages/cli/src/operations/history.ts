@@ -29,6 +29,7 @@ export async function history(
     ({ succeeded, deadLettered, cancelled = 0, backlog }) =>
       json || succeeded + deadLettered + cancelled + backlog > 0,
   )
+  const hasCancelled = items.some(({ cancelled }) => cancelled !== undefined)
   const [first = 0, second = first + 60_000] = points.map(({ at }) => at.getTime())
   printPage(
     invocation,
@@ -38,9 +39,7 @@ export async function history(
         { title: 'from', value: ({ at }) => timeOf(at) },
         { title: 'succeeded', value: ({ succeeded }) => succeeded },
         { title: 'dead-lettered', value: ({ deadLettered }) => deadLettered, isAlarm: true },
-        ...(items.some(({ cancelled }) => cancelled !== undefined)
-          ? [{ title: 'cancelled', value: ({ cancelled = 0 }: (typeof items)[number]) => cancelled }]
-          : []),
+        { title: 'cancelled', value: ({ cancelled = 0 }) => cancelled, isHidden: !hasCancelled },
         { title: 'backlog', value: ({ backlog }) => backlog },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
       ],

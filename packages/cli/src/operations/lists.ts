@@ -79,12 +79,8 @@ export async function schedules(invocation: Invocation): Promise<void> {
 }
 
 async function allSchedules({ operations }: Invocation): Promise<Page<ScheduleOverview>> {
-  const items: ScheduleOverview[] = []
-  let after: string | undefined
-  do {
-    const page = await operations.scheduleStates({ limit: 1000, after })
-    items.push(...page.items)
-    after = page.next
-  } while (after !== undefined)
-  return { items: items.sort((a, b) => a.nextAt.getTime() - b.nextAt.getTime()) }
+  const { items } = await fullPage({ limit: Infinity }, ({ after }) =>
+    operations.scheduleStates({ limit: 1000, after }),
+  )
+  return { items: items.toSorted((a, b) => a.nextAt.getTime() - b.nextAt.getTime()) }
 }

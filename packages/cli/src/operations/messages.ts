@@ -7,8 +7,8 @@ import type {
   PageRequest,
   KeyCriteria,
 } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/operations/internal'
-import { commandLine, dashed } from '../command-line.ts'
+import { dashed, nameOfEntry } from '@litebus/operations/internal'
+import { commandLine } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -17,10 +17,10 @@ import { fullPage, printPage, timeOf, type Invocation, type Service } from './in
 import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor, offersRedrive } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
-import { signalCommands, stepLines } from './steps.ts'
+import { signalCommands, stepLines, type StepValues } from './steps.ts'
 
 interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'result'> {
-  readonly values?: Parameters<typeof stepLines>[1]
+  readonly values?: StepValues
   readonly commands: readonly string[]
   readonly headers: Readonly<Record<string, string>> | undefined
 }
@@ -141,36 +141,15 @@ export async function show(
   if (next !== undefined) terminal.err('More messages have this id: list them with litebus find')
 }
 
-function describe(
-  {
-    message,
-    job,
-    isCleaningUp,
-    steps,
-    assumesHandlerName,
-    values,
-    rerun,
-    timing,
-    reason,
-    warning,
-    causedBy,
-    caused,
-    redrives,
-    actions = [],
-    pastFailures = [],
-    progress,
-    result,
-    commands,
-    headers = {},
-  }: Shown,
-  terminal: Terminal,
-): string {
+function describe(shown: Shown, terminal: Terminal): string {
+  const { message, job, rerun, timing, reason, causedBy, caused, commands } = shown
+  const { actions = [], pastFailures = [], headers = {} } = shown
   const state = job?.isCancelled === true ? 'cancelled' : stateOf(message)
   const fields = {
     id: message.id,
     place: placeOf(message),
     contract: `${message.contractName} version ${String(message.contractVersion)}`,
-    state: isCleaningUp === true ? `cancelled, and cleaning up (${state})` : state,
+    state: shown.isCleaningUp === true ? `cancelled, and cleaning up (${state})` : state,
     waited: timing && ageOf(timing.waitMs),
     'run time': timing && ageOf(timing.runMs),
     attempts: timing && String(timing.attempts),
@@ -186,14 +165,14 @@ function describe(
     'idempotency key': message.idempotencyKey,
     'caused by': causedBy === undefined ? message.causationId : `${causedBy.id} (${causedBy.contractName})`,
     payload: message.bytes === undefined ? lossOf({ actions }) : `${String(message.bytes)} bytes`,
-    progress,
-    result,
+    progress: shown.progress,
+    result: shown.result,
     'may send': rerun && (rerun.sends.join(', ') || 'nothing'),
     withheld:
       rerun &&
       (rerun.withheld.map(({ name, count }) => `${String(count)} of ${name}`).join(', ') || 'nothing'),
     remedy: reason?.remedy,
-    warning,
+    warning: shown.warning,
   }
   // A redriven message keeps its failures until it succeeds, so both lists can have one.
   const failures = new Map(
@@ -211,7 +190,7 @@ function describe(
       at,
       text: `attempt ${String(attempt)} failed with ${code}${text === undefined ? '' : `: ${text}`}`,
     })),
-    ...redrives
+    ...shown.redrives
       .filter(({ step }) => step === 'intended')
       .map(({ at, approver, reason: why }) => ({ at, text: `redrive by ${approver}: ${why}` })),
     ...(message.endedAt === undefined ? [] : [{ at: message.endedAt, text: state }]),
@@ -227,7 +206,7 @@ function describe(
     ...Object.entries(headers).map(([name, value]) => plain(`${'header'.padEnd(17)}${name}: ${value}`)),
     '',
     ...events.map(({ at, text }) => `${timeOf(at)}  ${plain(text)}`),
-    ...stepLines({ steps, assumesHandlerName }, values, terminal),
+    ...stepLines(shown, terminal),
     ...(caused.items.length === 0 ? [] : ['', heading, table(caused.items, messageColumns, terminal)]),
     ...(commands.length === 0 ? [] : ['', ['Commands that apply:', ...commands].join('\n  ')]),
   ].join('\n')

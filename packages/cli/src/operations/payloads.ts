@@ -1,8 +1,9 @@
 import { pathToFileURL } from 'node:url'
 import type { MessageContract } from '@litebus/core'
 import { isEncrypted } from '@litebus/core/internal'
-import type { MessageDetails } from '@litebus/operations'
+import type { MessageDetails, Operations, OperationsOptions } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
+import { isObject } from '../contracts/document-node.ts'
 import { redrive } from '../dead-letters/change.ts'
 import { tellRefused } from '../dead-letters/plans.ts'
 import { withoutBrokers } from '../settings.ts'
@@ -86,8 +87,8 @@ function jsonTextOf(bytes: Uint8Array): string | undefined {
 export async function correct(invocation: Invocation<CorrectOptions>): Promise<boolean> {
   const { settings, options, terminal, json } = invocation
   const { axis, id, contractName, state } = (await messageOf(invocation)).message
-  const { body, contracts } = await readPayloadFiles(options, contractName)
-  const operations = await openOperations(invocation, { contracts })
+  const body = await readPayloadFile(options.file)
+  const operations = await withContract(invocation, contractName)
   const ofStep = stepRequestOf(options)
   if (ofStep === undefined && (options.send ?? options.sendNothing ?? options.renew) !== undefined)
     throw new UsageError(
@@ -106,34 +107,30 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
   if (count === 0 || !redrives || options.dryRun === true) return count > 0
   // With `--json`, the output stays one document.
   const output = json ? { ...terminal, out: terminal.err } : terminal
-  const request = { ...options, json, place: [axis], message: [id], confirm: 1 }
-  return redrive(withoutBrokers(settings), output, request, `run dead-letters redrive --message ${id}`)
+  const request = { ...options, place: [axis], message: [id], confirm: 1 }
+  const command = { ...invocation, settings: withoutBrokers(settings), terminal: output, options: request }
+  return redrive(command, `run dead-letters redrive --message ${id}`)
 }
 
-/** Reads `--file`, and the versions of its contract from `--contracts`. */
-export async function readPayloadFiles(
-  { file, contracts }: Pick<CorrectOptions, 'file' | 'contracts'>,
-  contractName: string,
-): Promise<{ readonly body: Uint8Array; readonly contracts: readonly MessageContract<unknown>[] }> {
-  const body = await readPayloadFile(file)
-  return { body, contracts: contracts === undefined ? [] : await importContracts(contracts, contractName) }
+/** The operations API with the versions of a contract from `--contracts`. */
+export async function withContract(
+  invocation: Invocation<{ readonly contracts?: string }>,
+  name: string,
+  more: Partial<OperationsOptions> = {},
+): Promise<Operations> {
+  const contracts = await importContracts(invocation.options.contracts, name)
+  return openOperations(invocation, { ...more, contracts })
 }
 
 /** The versions of a contract that a module exports, directly or in a list. */
-export async function importContracts(
-  path: string,
-  name: string,
-): Promise<readonly MessageContract<unknown>[]> {
+async function importContracts(path: string | undefined, name: string): Promise<MessageContract<unknown>[]> {
+  if (path === undefined) return []
   const exported = (await import(pathToFileURL(path).href).catch((error: unknown) => {
     throw new UsageError(`expected --contracts to be a module, found ${String(error)}`)
   })) as Readonly<Record<string, unknown>>
   const contracts = [...new Set(Object.values(exported).flat())].filter(
     (value): value is MessageContract<unknown> =>
-      typeof value === 'object' &&
-      value !== null &&
-      'version' in value &&
-      'name' in value &&
-      value.name === name,
+      isObject(value) && 'version' in value && value['name'] === name,
   )
   if (contracts.length > 0) return contracts
   throw new UsageError(

@@ -55,7 +55,7 @@ export async function perform(
   const plan = await operations.preview(action)
   const refined = refine(plan)
   const { bounds, refusal } = plan
-  const { confirm, upTo: limit = plan.count, dryRun = false } = options
+  const { upTo: limit = plan.count, dryRun = false } = options
   const count = Math.min(limit, plan.count)
   await tellPlan(invocation, plan)
   const hasAllIds = tellUnmatched(plan.unmatchedIds, terminal)
@@ -70,11 +70,7 @@ export async function perform(
   }
   terminal.err(intent)
   const approval = approvalOf(invocation)
-  await confirmCount(terminal, {
-    count: limit,
-    confirm,
-    purpose: options.upTo === undefined ? 'confirm' : 'confirm up to that many',
-  })
+  await confirmCount(invocation, limit, options.upTo === undefined ? 'confirm' : 'confirm up to that many')
   const result = await operations.act(refined, { ...bounds, ...approval, limit })
   const missed = Math.max(0, count - result.count)
   terminal.out(

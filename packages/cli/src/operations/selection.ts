@@ -4,6 +4,7 @@ import type { Axis } from '@litebus/core/adapter'
 import { definedOptions } from '@litebus/core/internal'
 import type { MessageSelection, State, Why } from '@litebus/operations'
 import {
+  dashed,
   entriesOf,
   messageOutcomes,
   parametersOf,
@@ -11,7 +12,7 @@ import {
   textFields,
   waitReasons,
 } from '@litebus/operations/internal'
-import { dashed, type Flags } from '../command-line.ts'
+import type { Flags } from '../command-line.ts'
 import { several, trimmedIds } from '../option-parsers.ts'
 import type { Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'

@@ -9,9 +9,8 @@ import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { awaitJobs, printOutcomes } from './job-outcomes.ts'
-import { openOperations } from './options.ts'
 import { readPayloadFile } from './payload-file.ts'
-import { importContracts } from './payloads.ts'
+import { withContract } from './payloads.ts'
 import { tellPlan, type ActionOptions } from './perform.ts'
 import { inSentences, said } from '../words.ts'
 
@@ -55,14 +54,9 @@ export async function send(invocation: Invocation<SendOptions>): Promise<boolean
     afterMs: options.delay === undefined ? undefined : options.delay * 1000,
     idempotencyKey: options.idempotencyKey,
   }
-  return withSendingBus(options.bus, async (ofBus) => {
-    const contracts =
-      options.contracts === undefined ? [] : await importContracts(options.contracts, contract)
-    return perform(
-      { ...invocation, operations: await openOperations(invocation, { ...ofBus, contracts }) },
-      request,
-    )
-  })
+  return withSendingBus(options.bus, async (ofBus) =>
+    perform({ ...invocation, operations: await withContract(invocation, contract, ofBus) }, request),
+  )
 }
 
 async function perform(invocation: Invocation<SendOptions>, request: SendRequest): Promise<boolean> {
@@ -82,7 +76,7 @@ async function perform(invocation: Invocation<SendOptions>, request: SendRequest
   const approval = approvalOf(invocation)
   // A script that repeats its send confirms 1 each time.
   const count = options.confirm === plan.count ? plan.count : 1
-  await confirmCount(terminal, { count, confirm: options.confirm, purpose: 'confirm' })
+  await confirmCount(invocation, count)
   const result = await operations.act({ action: 'send', ...request, version: plan.version }, approval)
   for (const note of result.notes)
     if (!plan.notes.some(({ code }) => code === note.code)) terminal.err(plain(said(note)))

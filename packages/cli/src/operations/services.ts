@@ -11,30 +11,14 @@ import { openMysql, openPostgres } from '../storages.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { cliWords } from '../words.ts'
 
-type Closers = (() => Promise<void>)[]
-
-/** Runs `work` with the services of the selected database, and of those that the config files name. */
-export async function withServices<T>(
-  invocation: Invocation<unknown>,
-  configs: readonly string[],
-  work: (services: ReadonlyMap<string, Service>) => Promise<T>,
-): Promise<T> {
-  const closers: Closers = []
-  try {
-    return await work(await openServices(invocation, configs, closers))
-  } finally {
-    for (const close of closers.reverse()) await close()
-  }
-}
-
-async function openServices(
+/** Opens the services of the selected database, and of those that the config files name. `opened` closes them. */
+export async function openServices(
   { settings, scope, terminal }: Invocation<unknown>,
   configs: readonly string[],
-  closers: Closers,
+  opened: AsyncDisposableStack,
 ): Promise<ReadonlyMap<string, Service>> {
   const sources = [{ settings, scope }]
-  const locator = new Locator(terminal)
-  closers.push(() => locator[Symbol.asyncDispose]())
+  const locator = opened.use(new Locator(terminal))
   for (const config of configs) {
     const other = await locator.locate(await readSettings({ config }, { ...terminal, env: {} }))
     // In a suggested command, the variable would override the file.
@@ -48,7 +32,7 @@ async function openServices(
   const seen = new Set<string>()
   for (const source of sources) {
     const encryption = await loadEncryption(source.settings)
-    for (const { place, service, storage } of await openInstallations(source.settings, closers)) {
+    for (const { place, service, storage } of await openInstallations(source.settings, opened)) {
       const located: Settings = { ...source.settings, [selectorOf(source.settings.database)]: place }
       const { database, exported, schema, tablePrefix } = located
       const location = JSON.stringify([database, schema, tablePrefix])
@@ -75,13 +59,15 @@ interface OpenInstallation extends Pick<Service, 'storage'> {
  * Opens all services of a database, or the selected one if none is found. They share their connections, so that their
  * number does not exhaust the server.
  */
-async function openInstallations(settings: Settings, closers: Closers): Promise<readonly OpenInstallation[]> {
+async function openInstallations(
+  settings: Settings,
+  opened: AsyncDisposableStack,
+): Promise<readonly OpenInstallation[]> {
   const { database, exported } = settings
   const selected = { place: placeOf(settings), service: settings.service }
   if (exported !== undefined) return [{ ...selected, storage: exported }]
   if (isMysqlUrl(database)) {
-    const storage = await openMysql(settings)
-    closers.push(() => storage.close())
+    const storage = opened.use(await openMysql(settings))
     const found = await storage.installations().catch(() => [])
     return found.length === 0
       ? [{ ...selected, storage }]
@@ -90,12 +76,11 @@ async function openInstallations(settings: Settings, closers: Closers): Promise<
   const { default: pg } = await import('pg').catch(notInstalled('pg'))
   const pool = new pg.Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
   pool.on('error', () => undefined)
-  closers.push(() => pool.end())
+  opened.defer(() => pool.end())
   const found = await installationsOf(settings)
   const opening = (found.length === 0 ? [selected] : found).map(async (installation) => {
     const storage = await openPostgres({ ...settings, schema: installation.place }, silentLogger, pool)
-    closers.push(() => storage.close())
-    return { ...installation, storage }
+    return { ...installation, storage: opened.use(storage) }
   })
   return Promise.all(opening)
 }

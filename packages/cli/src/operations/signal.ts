@@ -2,8 +2,8 @@ import { isPadded } from '@litebus/operations/internal'
 import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
-import { openOperations } from './options.ts'
-import { messageOf, readPayloadFiles } from './payloads.ts'
+import { readPayloadFile } from './payload-file.ts'
+import { messageOf, withContract } from './payloads.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
 
@@ -27,8 +27,8 @@ export async function sendSignal(invocation: Invocation<SignalOptions>): Promise
       terminal.err(
         plain(`Warning: --${name} ${JSON.stringify(options[name])} begins or ends with white space.`),
       )
-  const { body, contracts } = await readPayloadFiles(options, signal)
-  const operations = await openOperations(invocation, { contracts })
+  const body = await readPayloadFile(options.file)
+  const operations = await withContract(invocation, signal)
   const isLoneId =
     args.length === 1 && Object.keys(criteriaOf(options, { ...terminal, err: () => undefined })).length === 0
   const request = {

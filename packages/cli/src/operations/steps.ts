@@ -17,12 +17,12 @@ const columns: readonly Column<StepSummary>[] = [
 export const unknownHandlerName =
   'Warning: no running instance reports the name of this handler. If the handler has the option name, these stepIds are wrong: start the service, and repeat this command.'
 
+/** What the steps of a workflow have stored. */
+export type StepValues = Awaited<ReturnType<Operations['stepValues']>>
+
 /** The lines of `show` for the steps of a workflow. A table would cut errors and values off. */
-export function stepLines(
-  { steps, assumesHandlerName }: { readonly [Name in 'steps' | 'assumesHandlerName']: MessageDetails[Name] },
-  values: Awaited<ReturnType<Operations['stepValues']>> | undefined,
-  terminal: Terminal,
-): string[] {
+export function stepLines(shown: MessageDetails & { values?: StepValues }, terminal: Terminal): string[] {
+  const { steps, assumesHandlerName, values = [] } = shown
   if (steps === undefined) return []
   const details = [
     ...(assumesHandlerName ? [unknownHandlerName] : []),
@@ -35,7 +35,7 @@ export function stepLines(
         .filter(({ state }) => state === 'parked')
         .map((child) => `child of ${name}: ${child.id} (${stateOf(child)})`),
     ]),
-    ...(values ?? []).map(({ step, text }) => `value of ${step}: ${text}`),
+    ...values.map(({ step, text }) => `value of ${step}: ${text}`),
   ]
   return ['', table(steps, columns, terminal), ...details.map((line) => plain(line))]
 }

@@ -7,22 +7,16 @@ import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
 import { narrowedHint } from './messages.ts'
 import { adviceOn } from './remedies.ts'
-import { withServices } from './services.ts'
+import { openServices } from './services.ts'
 
 type Tracing = Invocation<{ readonly withConfig?: readonly string[]; readonly allTenants?: boolean }>
 type Step = TrailStep & ExplainedMessage
 
 /** Draws the causes and effects of a message. Returns whether every service could be searched. */
 export async function trace(invocation: Tracing): Promise<boolean> {
-  return withServices(invocation, invocation.options.withConfig ?? [], (services) =>
-    printTrail(invocation, services),
-  )
-}
-
-async function printTrail(
-  { terminal, json, options, argument = '' }: Tracing,
-  services: ReadonlyMap<string, Service>,
-): Promise<boolean> {
+  const { terminal, json, options, argument = '' } = invocation
+  await using opened = new AsyncDisposableStack()
+  const services = await openServices(invocation, options.withConfig ?? [], opened)
   const trail = await followMessage(
     Object.fromEntries([...services].map(([name, { operations }]) => [name, operations])),
     argument,
@@ -79,11 +73,8 @@ async function withReasons(
       const ids = own.map(({ message }) => message.id)
       // Without its reason, a step still shows its state.
       const page = await operations.messages({ axis, ids, limit: ids.length }).catch(() => undefined)
-      for (const step of own)
-        explained.set(
-          step,
-          page?.items.find(({ message }) => message.id === step.message.id),
-        )
+      const byId = new Map(page?.items.map((item) => [item.message.id, item]))
+      for (const step of own) explained.set(step, byId.get(step.message.id))
     }
   }
   return steps.map((step) => ({ ...step, allowedActions: [], ...explained.get(step) }))

@@ -38,7 +38,7 @@ export async function approve(run: PartitionCommandContext, change: Change): Pro
   }
   if (refusal !== undefined) throw new UsageError(`${refusal}. Nothing was changed`)
   const approval = approvalOf(run)
-  await confirmCount(terminal, { count, confirm: options.confirm, purpose: 'confirm' })
+  await confirmCount(run, count)
   return { ...approval, subject, actionId: uuidV7() }
 }
 

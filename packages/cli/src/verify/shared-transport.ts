@@ -1,5 +1,6 @@
 import type { Transport } from '@litebus/core'
 import type { Delivery, PublishOutcome, ServiceTopology } from '@litebus/core/adapter'
+import { overriding } from '@litebus/operations/internal'
 
 /** Sees what the buses do with a transport. */
 interface TransportObserver {
@@ -16,13 +17,13 @@ interface TransportObserver {
 export function sharedTransport(transport: Transport, observer: TransportObserver): Transport {
   const close = (): Promise<void> => Promise.resolve()
   const topologyOf = transport.topologyOf?.bind(transport)
-  return withOverrides(transport, {
+  return overriding(transport, {
     close,
     [Symbol.asyncDispose]: close,
     ...(topologyOf && {
       topologyOf(description) {
         const topology = topologyOf(description)
-        return withOverrides(topology, observer.onTopology(description.service, topology))
+        return overriding(topology, observer.onTopology(description.service, topology))
       },
     }),
     publisher: {
@@ -58,17 +59,6 @@ export function sharedTransport(transport: Transport, observer: TransportObserve
             throw error
           })
       },
-    },
-  })
-}
-
-/** A copy would lose the methods of an instance of a class. */
-function withOverrides<T extends object>(original: T, own: Partial<T>): T {
-  return new Proxy(own as T, {
-    has: (_, name) => name in own || name in original,
-    get(_, name): unknown {
-      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : original, name)
-      return typeof member === 'function' ? member.bind(original) : member
     },
   })
 }

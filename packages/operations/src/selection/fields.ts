@@ -59,3 +59,8 @@ export function parametersOf(
     ['payload', payload && `${payload.field}=${payload.equals}`] as const,
   ])
 }
+
+/** A name as commands, options and URLs spell it, such as `run-now` for `runNow`. */
+export function dashed(name: string): string {
+  return name.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)
+}
