@@ -1,5 +1,5 @@
 import { OptionsError } from '@litebus/core'
-import { optional, resolveOptions, type OptionShape, withTimeout } from '@litebus/core/adapter'
+import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { isolateLogger } from '@litebus/core/internal'
 import { isPartitioned } from '@litebus/operations/internal'
 import { authenticate, requirePermissions } from './http/access.ts'
@@ -45,8 +45,6 @@ const shape: OptionShape<ConsoleOptions> = {
   clock: optional.clock,
 }
 
-const readTimeoutMs = 10_000
-
 function namingFaults({
   service,
   otherServices,
@@ -81,11 +79,6 @@ export function createConsole<Context = unknown>(
   const services = [[service, own] as const, ...Object.entries(otherServices)].map(([name, one]) =>
     openService(name, one, { clock, logger }, allowSend === true),
   )
-  const onLate = (): Error =>
-    new Error(
-      `The storage did not answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
-    )
-  const read: Visit['read'] = (work) => withTimeout(work, { clock, limitMs: readTimeoutMs, onLate })
 
   async function get(name: string, visit: Visit): Promise<Response> {
     const asset = assets.get(visit.query.get('asset') ?? '')
@@ -130,19 +123,15 @@ export function createConsole<Context = unknown>(
       const access = await authenticate(() => authorize(request, context as Context), logger)
       const query = new URL(request.url).searchParams
       const name = query.get('page') ?? 'overview'
-      const visit = { ...chooseService(services, access, request), read, links, query, now: clock.now() }
+      const visit = { ...chooseService(services, access, request), links, query, now: clock.now() }
       if (query.get('payload')) requirePermissions(visit.access, ['payloads'])
       if (request.method === 'GET') return await get(name, visit)
       if (request.method === 'HEAD') return new Response(null, await get(name, visit))
       if (request.method === 'POST') return await post(name, visit, request)
       return respond(405, 'text/plain', 'Use GET or POST.', { allow: 'GET, HEAD, POST' })
     } catch (error) {
-      return respond(
-        statusOf(error),
-        'text/plain',
-        messageOf(error),
-        error instanceof HttpError ? error.headers : {},
-      )
+      const headers = error instanceof HttpError ? error.headers : {}
+      return respond(statusOf(error), 'text/plain', messageOf(error), headers)
     }
   }
 

@@ -1,6 +1,6 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
-import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
+import { confirmCorrection, correctionPage } from './actions/correct.ts'
 import { confirmSend, sendPage } from './actions/send.ts'
 import { confirmSignal, confirmSignals, signalPage, signalsPage } from './actions/signal.ts'
 import { acknowledge, acknowledgePage } from './pages/acknowledge.ts'
@@ -29,6 +29,7 @@ import { progressPage, stopRedrive } from './redrive/progress.ts'
 import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
 import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
+import { maxPayloadBytes } from './ui/payload.ts'
 import type { Redirect, Slots, View, Visit } from './visit.ts'
 import { stepChoicePage, stepChoiceRoute } from './actions/step-choice.ts'
 
@@ -49,6 +50,9 @@ interface ActionRoute {
   readonly perform: (visit: Visit, form: URLSearchParams) => Promise<string>
 }
 
+/** For the forms that have a payload. In a URL-encoded form, one byte of it can take six. */
+const maxBodyBytes = 8 * maxPayloadBytes
+
 const previewed = actionNames.filter((name) => name !== 'correct')
 
 /** Whether this console has a route that is in the lists below. */
@@ -56,45 +60,66 @@ export function exists(name: string, { allowSend }: Visit): boolean {
   return name !== 'send' || allowSend
 }
 
+const signalling = { needs: permissionsFor('signal'), maxBodyBytes }
+
+/** The form of a change and its confirmation share their name and their permissions. */
+const routes = Object.entries<Pick<PageRoute, 'needs'> & Partial<PageRoute & ActionRoute>>({
+  overview: { needs: ['view'], render: overviewPage },
+  services: { needs: ['view'], render: servicesPage },
+  stalls: { needs: ['view'], render: stallsPage },
+  workflows: { needs: ['view'], render: workflowsPage },
+  messages: { needs: ['view'], render: messagesPage },
+  groups: { needs: ['view'], render: groupsPage },
+  history: { needs: ['view'], render: historyPage },
+  search: { needs: ['view'], render: searchPage },
+  'dead-letters': { needs: ['view'], render: deadLettersPage },
+  message: { needs: ['view'], render: messagePage },
+  payload: { needs: ['payloads'], render: payloadPage },
+  'step-value': { needs: ['payloads'], render: stepValuePage },
+  signal: { ...signalling, render: signalPage, perform: confirmSignal },
+  signals: { ...signalling, render: signalsPage, perform: confirmSignals },
+  'blocked-keys': { needs: ['view'], render: blockedKeysPage },
+  workers: { needs: ['view'], render: workersPage },
+  schedules: { needs: ['view'], render: schedulesPage },
+  sagas: { needs: ['view'], render: sagasPage },
+  saga: { needs: ['view'], render: sagaPage },
+  audit: { needs: ['view'], render: auditPage },
+  progress: { needs: ['view'], render: progressPage },
+  send: { needs: ['act'], maxBodyBytes, render: sendPage, perform: confirmSend },
+  [stepChoiceRoute]: { needs: permissionsFor('rerun'), render: stepChoicePage },
+  stop: { needs: ['act'], perform: stopRedrive },
+  pause: routeOf('pause', ['act'], pausePage, changePause),
+  resume: routeOf('resume', ['act'], pausePage, changePause),
+  limits: { needs: ['act'], render: limitsPage, perform: changeLimits },
+  'reset-limits': { needs: ['act'], render: resetLimitsPage, perform: resetLimits },
+  replays: { needs: ['view'], render: replaysPage },
+  'stop-replay': { needs: ['act'], perform: stopReplay },
+  replay: { needs: ['act'], render: replayPage, perform: startReplay },
+  'resume-replay': { needs: ['act'], render: resumeReplayPage, perform: resumeReplay },
+  acknowledge: { needs: ['act'], render: acknowledgePage, perform: acknowledge },
+  correct: {
+    needs: permissionsFor('correct'),
+    maxBodyBytes,
+    render: correctionPage,
+    perform: confirmCorrection,
+  },
+  ...Object.fromEntries(
+    previewed.map((name) => [name, routeOf(name, permissionsFor(name), previewPage, confirmAction)]),
+  ),
+})
+
+/** The route of a page and an action that serve several names. */
+function routeOf<Name>(
+  name: Name,
+  needs: Permissions,
+  render: (name: Name, visit: Visit) => View | Promise<View>,
+  perform: (name: Name, visit: Visit, form: URLSearchParams) => Promise<string>,
+): PageRoute & ActionRoute {
+  return { needs, render: render.bind(undefined, name), perform: perform.bind(undefined, name) }
+}
+
 /** GET routes by the `page` parameter. None of them changes anything. */
-export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>([
-  ['overview', { needs: ['view'], render: overviewPage }],
-  ['services', { needs: ['view'], render: servicesPage }],
-  ['stalls', { needs: ['view'], render: stallsPage }],
-  ['workflows', { needs: ['view'], render: workflowsPage }],
-  ['messages', { needs: ['view'], render: messagesPage }],
-  ['groups', { needs: ['view'], render: groupsPage }],
-  ['history', { needs: ['view'], render: historyPage }],
-  ['search', { needs: ['view'], render: searchPage }],
-  ['dead-letters', { needs: ['view'], render: deadLettersPage }],
-  ['message', { needs: ['view'], render: messagePage }],
-  ['payload', { needs: ['payloads'], render: payloadPage }],
-  ['step-value', { needs: ['payloads'], render: stepValuePage }],
-  ['signal', { needs: permissionsFor('signal'), render: signalPage }],
-  ['signals', { needs: permissionsFor('signal'), render: signalsPage }],
-  ['blocked-keys', { needs: ['view'], render: blockedKeysPage }],
-  ['workers', { needs: ['view'], render: workersPage }],
-  ['schedules', { needs: ['view'], render: schedulesPage }],
-  ['sagas', { needs: ['view'], render: sagasPage }],
-  ['saga', { needs: ['view'], render: sagaPage }],
-  ['audit', { needs: ['view'], render: auditPage }],
-  ['progress', { needs: ['view'], render: progressPage }],
-  ['send', { needs: ['act'], render: sendPage }],
-  [stepChoiceRoute, { needs: permissionsFor('rerun'), render: stepChoicePage }],
-  ['pause', { needs: ['act'], render: (visit) => pausePage('pause', visit) }],
-  ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
-  ['limits', { needs: ['act'], render: limitsPage }],
-  ['reset-limits', { needs: ['act'], render: resetLimitsPage }],
-  ['replays', { needs: ['view'], render: replaysPage }],
-  ['replay', { needs: ['act'], render: replayPage }],
-  ['resume-replay', { needs: ['act'], render: resumeReplayPage }],
-  ['acknowledge', { needs: ['act'], render: acknowledgePage }],
-  ['correct', { needs: permissionsFor('correct'), render: correctionPage }],
-  ...previewed.map((name): [string, PageRoute] => [
-    name,
-    { needs: permissionsFor(name), render: (visit) => previewPage(name, visit) },
-  ]),
-])
+export const pages = new Map(routes.filter(([, { render }]) => render)) as ReadonlyMap<string, PageRoute>
 
 /** GET routes by the `slots` parameter. They fill in parts of a page after it has loaded. */
 export const slotRoutes: ReadonlyMap<string, SlotRoute> = new Map<string, SlotRoute>([
@@ -104,25 +129,7 @@ export const slotRoutes: ReadonlyMap<string, SlotRoute> = new Map<string, SlotRo
 ])
 
 /** POST routes by the `page` parameter. */
-export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionRoute>([
-  ['signal', { needs: permissionsFor('signal'), maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
-  ['signals', { needs: permissionsFor('signal'), maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
-  ['send', { needs: ['act'], maxBodyBytes: maxCorrectionBytes, perform: confirmSend }],
-  ['stop', { needs: ['act'], perform: stopRedrive }],
-  ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
-  ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],
-  ['limits', { needs: ['act'], perform: changeLimits }],
-  ['reset-limits', { needs: ['act'], perform: resetLimits }],
-  ['stop-replay', { needs: ['act'], perform: stopReplay }],
-  ['replay', { needs: ['act'], perform: startReplay }],
-  ['resume-replay', { needs: ['act'], perform: resumeReplay }],
-  ['acknowledge', { needs: ['act'], perform: acknowledge }],
-  [
-    'correct',
-    { needs: permissionsFor('correct'), maxBodyBytes: maxCorrectionBytes, perform: confirmCorrection },
-  ],
-  ...previewed.map((name): [string, ActionRoute] => [
-    name,
-    { needs: permissionsFor(name), perform: (visit, form) => confirmAction(name, visit, form) },
-  ]),
-])
+export const actions = new Map(routes.filter(([, { perform }]) => perform)) as ReadonlyMap<
+  string,
+  ActionRoute
+>

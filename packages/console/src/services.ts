@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
+import { withTimeout } from '@litebus/core/adapter'
 import { createOperations, type Finding, type Operations } from '@litebus/operations'
 import { isPartitioned } from '@litebus/operations/internal'
 import { accessTo, type ServiceAccess } from './http/access.ts'
@@ -13,7 +14,10 @@ import { consoleWords } from './ui/words.ts'
 export interface Service {
   /** Only the single service of a console can be without a name. */
   readonly name: string | undefined
+  /** Its reads wait for the storage only for a limited time, except `doctor`. */
   readonly operations: Operations
+  /** Limits a wait in the same way. */
+  readonly inTime: <T>(work: Promise<T>) => Promise<T>
   /** The latest version of a contract, if the console has it. */
   readonly versionOf: (contract: string) => number | undefined
   readonly allowSend: boolean
@@ -29,6 +33,41 @@ interface OpenService extends Service {
   readonly withoutErrorTexts: Operations
 }
 
+const readTimeoutMs = 10_000
+
+/** A change is awaited to its end, and a run of `doctor` is shared by later pages. */
+const unlimited: readonly (keyof Operations)[] = [
+  'act',
+  'pause',
+  'resume',
+  'setLimits',
+  'resetLimits',
+  'acknowledge',
+  'replay',
+  'resumeReplay',
+  'doctor',
+]
+
+function onLate(): Error {
+  return new Error(
+    `The storage did not answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
+  )
+}
+
+/** A copy of some operations whose reads go through `inTime`. */
+function limited<T extends object>(operations: T, inTime: Service['inTime']): T {
+  const members = Object.entries(operations).map(
+    ([name, member]: [string, (...given: unknown[]) => Promise<unknown>]) => {
+      if (typeof member !== 'function') return [name, limited(member, inTime)]
+      return [
+        name,
+        unlimited.some((one) => one === name) ? member : (...given: unknown[]) => inTime(member(...given)),
+      ]
+    },
+  )
+  return Object.fromEntries(members) as T
+}
+
 /** @throws OptionsError naming every fault. */
 export function openService(
   name: string | undefined,
@@ -39,19 +78,20 @@ export function openService(
   const view = isPartitioned(given) ? watched(given.storage) : undefined
   const options = { ...given, ...shared, words: consoleWords, ...(view && { storage: view.storage }) }
   const { contracts = [] } = options
-  const withoutErrorTexts = createOperations({ ...options, hideErrorTexts: true })
-  const runs = createRuns(shared)
+  const inTime: Service['inTime'] = (work) =>
+    withTimeout(work, { clock: shared.clock, limitMs: readTimeoutMs, onLate })
   return {
     name,
-    operations: createOperations(options),
-    withoutErrorTexts,
+    operations: limited(createOperations(options), inTime),
+    withoutErrorTexts: limited(createOperations({ ...options, hideErrorTexts: true }), inTime),
+    inTime,
     versionOf: (contract) =>
       Math.max(0, ...contracts.filter((one) => one.name === contract).map(({ version }) => version)) ||
       undefined,
     allowSend,
     partitions: view?.partitions,
     checked: new Map(),
-    runs,
+    runs: createRuns(shared),
     replays: new ReplayRuns(shared.logger),
   }
 }

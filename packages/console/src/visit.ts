@@ -12,8 +12,6 @@ export interface Visit extends Service {
   readonly query: URLSearchParams
   readonly now: number
   readonly links: ConsoleOptions['links']
-  /** Limits the wait for the storage. */
-  readonly read: <T>(work: Promise<T>) => Promise<T>
 }
 
 /** A page without its frame. */

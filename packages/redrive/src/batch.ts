@@ -1,10 +1,11 @@
 import type { Clock } from '@litebus/core'
 import type { RedriveAudit, RedriveRecord, RedriveStep } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { DeadLetter } from './dead-letter.ts'
 import { groupIdOf } from './groups.ts'
 import type { History } from './history.ts'
 import type { Approval } from './guard.ts'
-import type { Aftermath, MoveResult, OpenPlace } from './place.ts'
+import type { Aftermath, Move, MoveResult, OpenPlace } from './place.ts'
 
 /** Dependencies for moving a batch. */
 export interface BatchParts {
@@ -41,23 +42,19 @@ export async function moveBatch(
   const fresh = letters.filter((letter) => open.settlesOnPublish === true || !history.isPublished(letter))
   const results = new Map<DeadLetter, MoveResult>(letters.map((letter) => [letter, { kind: 'done' }]))
   if (fresh.length > 0) {
-    await write(
-      'intended',
-      fresh.map((letter) => ({ letter })),
-    )
-    const answers = await open.publish(fresh, { redriveId, ...(target === undefined ? {} : { target }) })
-    fresh.forEach((letter, index) => results.set(letter, answers[index] ?? unanswered))
-    await writeResults({ went: 'published', stayed: 'kept' }, fresh, { results, write })
+    await write('intended', fresh)
+    const answers = await open.publish(fresh, definedOptions<Move>({ redriveId, target }))
+    for (const { letter, result } of answered(fresh, answers)) results.set(letter, result)
+    await writeResults(write, answered(fresh, answers), { went: 'published', stayed: 'kept' })
   }
   const published = letters.filter((letter) => results.get(letter)?.kind !== 'kept')
-  const settled = await open.settle(published)
-  published.forEach((letter, index) => {
-    const answer = settled[index] ?? unanswered
-    if (answer.kind === 'kept') results.set(letter, answer)
-  })
+  for (const { letter, result } of answered(published, await open.settle(published)))
+    if (result.kind === 'kept') results.set(letter, result)
+  const moved = [...results].map(([letter, result]) => ({ letter, result }))
   // A dead letter that was published but not removed stays `published`: a resumed redrive only has to remove it.
-  await writeResults({ went: 'settled', stayed: 'published' }, published, { results, write })
-  return letters.map((letter) => ({ letter, result: results.get(letter) ?? unanswered }))
+  const ofPublished = moved.filter(({ letter }) => published.includes(letter))
+  await writeResults(write, ofPublished, { went: 'settled', stayed: 'published' })
+  return moved
 }
 
 /** Deletes dead letters and records that in the audit. */
@@ -66,14 +63,10 @@ export async function purgeBatch(
   parts: BatchParts,
 ): Promise<readonly MovedLetter[]> {
   const write = auditWriter(parts, () => undefined)
-  await write(
-    'intended',
-    letters.map((letter) => ({ letter })),
-  )
-  const answers = await parts.open.purge(letters)
-  const results = new Map(letters.map((letter, index) => [letter, answers[index] ?? unanswered]))
-  await writeResults({ went: 'settled', stayed: 'kept' }, letters, { results, write })
-  return letters.map((letter, index) => ({ letter, result: answers[index] ?? unanswered }))
+  await write('intended', letters)
+  const purged = answered(letters, await parts.open.purge(letters))
+  await writeResults(write, purged, { went: 'settled', stayed: 'kept' })
+  return purged
 }
 
 const outcomeCodes = { completed: 'COMPLETED', failedAgain: 'FAILED_AGAIN' } as const
@@ -94,27 +87,23 @@ export async function auditOutcomes(
 
 const unanswered: MoveResult = { kind: 'kept', failure: { category: 'UNKNOWN', code: 'UNANSWERED' } }
 
-type WriteStep = (
-  step: RedriveStep,
-  lines: readonly { readonly letter: DeadLetter; readonly outcome?: string }[],
-) => Promise<void>
+function answered(letters: readonly DeadLetter[], answers: readonly MoveResult[]): MovedLetter[] {
+  return letters.map((letter, index) => ({ letter, result: answers[index] ?? unanswered }))
+}
+
+/** Audits a step of some dead letters, each with its result if it has one. */
+type WriteStep = (step: RedriveStep, lines: readonly (DeadLetter | MovedLetter)[]) => Promise<void>
 
 async function writeResults(
-  steps: { readonly went: RedriveStep; readonly stayed: RedriveStep },
-  letters: readonly DeadLetter[],
-  { results, write }: { readonly results: ReadonlyMap<DeadLetter, MoveResult>; readonly write: WriteStep },
+  write: WriteStep,
+  moved: readonly MovedLetter[],
+  steps: Record<'went' | 'stayed', RedriveStep>,
 ): Promise<void> {
-  const [went, stayed]: [
-    { letter: DeadLetter; outcome?: string }[],
-    { letter: DeadLetter; outcome: string }[],
-  ] = [[], []]
-  for (const letter of letters) {
-    const result = results.get(letter) ?? unanswered
-    if (result.kind === 'kept') stayed.push({ letter, outcome: result.failure.code })
-    else went.push(result.kind === 'absorbed' ? { letter, outcome: 'ABSORBED' } : { letter })
-  }
-  if (went.length > 0) await write(steps.went, went)
-  if (stayed.length > 0) await write(steps.stayed, stayed)
+  const { went = [], stayed = [] } = Object.groupBy(moved, ({ result }) =>
+    result.kind === 'kept' ? 'stayed' : 'went',
+  )
+  await write(steps.went, went)
+  await write(steps.stayed, stayed)
 }
 
 function auditWriter(
@@ -124,10 +113,10 @@ function auditWriter(
   return async (step, lines) => {
     const at = new Date(clock.now())
     const { approver, reason } = approval
-    const records = lines.map(({ letter, outcome }): RedriveRecord => {
-      const destination = targetOf(letter)
+    const records = lines.map((line) => {
+      const { letter, result } = 'letter' in line ? line : { letter: line }
       const { letterId, messageId, place } = letter
-      return {
+      return definedOptions<RedriveRecord>({
         redriveId,
         at,
         approver,
@@ -137,10 +126,15 @@ function auditWriter(
         messageId,
         groupId: groupIdOf(letter),
         step,
-        ...(selected?.has(letterId) === false && { isRelative: true }),
-        ...(destination === undefined ? {} : { target: destination }),
-        ...(outcome === undefined ? {} : { outcome }),
-      }
+        isRelative: selected?.has(letterId) === false || undefined,
+        target: targetOf(letter),
+        outcome:
+          result?.kind === 'kept'
+            ? result.failure.code
+            : result?.kind === 'absorbed'
+              ? 'ABSORBED'
+              : undefined,
+      })
     })
     if (records.length > 0) await audit.append(records)
   }

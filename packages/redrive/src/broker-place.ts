@@ -1,5 +1,6 @@
 import { InvalidOperationError, OptionsError, type Transport } from '@litebus/core'
 import { resolveOptions, withDefaults } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import { browsingShape, shape, type BrokerPlaceOptions, type Optional } from './broker-options.ts'
 import { browse } from './browse-broker.ts'
 import { openBroker, showsOnlyHeads } from './open-broker.ts'
@@ -19,7 +20,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
   )
   if (checks.faults.length > 0) throw new OptionsError('broker place', checks.faults)
   const { transport, source, name, principal } = resolved
-  const { perMessageAck, deliveryLimit, browseMaySkip } = transport.capabilitiesOf(source)
+  const { perMessageAck, deliveryLimit } = transport.capabilitiesOf(source)
   return {
     name,
     keepsHeaderTypes: transport.keepsHeaderTypes === true,
@@ -28,19 +29,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       const assumed = perMessageAck ? Number.POSITIVE_INFINITY : resolved.retentionMs
       return options.retentionMs ?? transport.capabilitiesOf(source).retentionMs ?? assumed
     },
-    ...(browseMaySkip === true
-      ? { trace: 'the entity is partitioned, so a plan may miss dead letters: plan again after the redrive' }
-      : {}),
-    ...(principal === undefined ? {} : { principal }),
-    ...(perMessageAck && transport.browser === undefined
-      ? { trace: 'reading counts as a delivery: dead letters are requeued and marked as redelivered' }
-      : {}),
-    ...(showsOnlyHeads(transport, source)
-      ? {
-          trace:
-            'reading counts as a delivery, and a FIFO queue shows only the first message of each group at any limit: repeat a redrive or purge until it finds none',
-        }
-      : {}),
+    ...definedOptions({ trace: traceOf(transport, source), principal }),
     ...(deliveryLimit !== undefined && isCounted(transport, source)
       ? {
           cost: `a redrive counts as a delivery of each remaining message; after ${String(deliveryLimit)} deliveries the broker moves it to its own dead-letter queue`,
@@ -65,6 +54,18 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       return openBroker(resolved, { name, limit, onlyLooks })
     },
   }
+}
+
+/** The side effects or limits of reading. */
+function traceOf(transport: Transport, source: string): string | undefined {
+  const { perMessageAck, browseMaySkip } = transport.capabilitiesOf(source)
+  if (showsOnlyHeads(transport, source))
+    return 'reading counts as a delivery, and a FIFO queue shows only the first message of each group at any limit: repeat a redrive or purge until it finds none'
+  if (perMessageAck && transport.browser === undefined)
+    return 'reading counts as a delivery: dead letters are requeued and marked as redelivered'
+  return browseMaySkip === true
+    ? 'the entity is partitioned, so a plan may miss dead letters: plan again after the redrive'
+    : undefined
 }
 
 /**

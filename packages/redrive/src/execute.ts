@@ -47,22 +47,24 @@ export interface StageParts extends BatchParts {
   readonly onProgress: (report: GroupReport) => void
 }
 
-/** Limits the average messages per second, without a burst after a pause. */
-export interface RateLimiter {
-  /** Resolves when `count` messages may be sent, or the signal aborts. */
-  take(count: number, signal: AbortSignal | undefined): Promise<void>
-}
+/** Resolves when `count` messages may be sent, or the signal aborts. */
+type RateLimiter = (count: number, signal: AbortSignal | undefined) => Promise<void>
 
-/** Creates the rate limiter. */
+/** Limits the average messages per second, without a burst after a pause. */
 export function createRateLimiter(ratePerSecond: number, clock: Clock): RateLimiter {
   let nextMs = Number.NEGATIVE_INFINITY
-  return {
-    async take(count, signal) {
-      const waitMs = nextMs - clock.monotonic()
-      if (waitMs > 0) await sleep(clock, waitMs, signal)
-      nextMs = Math.max(nextMs, clock.monotonic()) + (count / ratePerSecond) * 1000
-    },
+  return async (count, signal) => {
+    const waitMs = nextMs - clock.monotonic()
+    if (waitMs > 0) await sleep(clock, waitMs, signal)
+    nextMs = Math.max(nextMs, clock.monotonic()) + (count / ratePerSecond) * 1000
   }
+}
+
+/** What the groups of one place share. */
+interface GroupParts extends StageParts {
+  readonly order: KeyOrder
+  readonly all: readonly DeadLetter[]
+  readonly moveBatch: ReturnType<typeof familyMover>
 }
 
 const pollMs = 500
@@ -86,14 +88,13 @@ export async function redriveGroups(
   const moveBatch = familyMover(
     { ...parts, selected: new Set(all.map(({ letterId }) => letterId)) },
     async (batch) => {
-      await parts.limiter.take(batch.length, parts.signal)
+      await parts.limiter(batch.length, parts.signal)
       parts.signal?.throwIfAborted()
       parts.guard(batch)
     },
   )
-  const runs = new Map(
-    groups.map((group) => [group, redriveGroup(group, { ...parts, order, all, moveBatch })]),
-  )
+  const groupParts = { ...parts, order, all, moveBatch }
+  const runs = new Map(groups.map((group) => [group, redriveGroup(group, groupParts)]))
   const reports: GroupReport[] = []
   while (runs.size > 0) {
     for (const [group, run] of runs) {
@@ -117,16 +118,7 @@ function adviceOn(failedAgain: number, final: number): string {
 /** Redrives one group in stages; stops if more than `maxFailures` messages fail again. Yields to let other groups run. */
 async function* redriveGroup(
   { groupId, letters, missing }: ApprovedGroup,
-  {
-    order,
-    all,
-    moveBatch,
-    ...parts
-  }: StageParts & {
-    readonly order: KeyOrder
-    readonly all: readonly DeadLetter[]
-    readonly moveBatch: ReturnType<typeof familyMover>
-  },
+  { order, all, moveBatch, ...parts }: GroupParts,
 ): AsyncGenerator<void, GroupReport, undefined> {
   const { pace, open, clock, redriveId, target, onProgress } = parts
   const move = { redriveId, ...(target === undefined ? {} : { target }) }
@@ -135,7 +127,7 @@ async function* redriveGroup(
   const kept: Record<string, number> = missing === 0 ? {} : { GONE_MEANWHILE: missing }
   const watched = { completed: 0, advanced: 0, failedAgain: 0 }
   /** Moved messages without an outcome yet; only these are polled again. */
-  let pending: readonly DeadLetter[] = []
+  let pending: DeadLetter[] = []
   /** How many of those that failed again did so in a step which no redrive repeats. */
   let final = 0
   /** How many of `pending` are known to be waiting for a handler. */
@@ -193,7 +185,6 @@ async function* redriveGroup(
       ...all.filter((letter) => order.isWaiting(letter) && !ready.has(letter)),
     ])
     const batch = [...ready].slice(0, Math.min(most, loaded ?? most))
-    const fresh: DeadLetter[] = []
     for (const one of await moveBatch(batch)) {
       order.release(one.letter)
       if (one.result.kind === 'kept') {
@@ -202,10 +193,9 @@ async function* redriveGroup(
         if (!releasesKey.test(code)) order.block(one.letter)
       } else {
         moved.push(one)
-        fresh.push(one.letter)
+        pending.push(one.letter)
       }
     }
-    pending = [...pending, ...fresh]
     return batch.length
   }
   for (const size of [...pace.stages, letters.length]) {

@@ -55,16 +55,6 @@ export function splitByGroup(letters: Iterable<DeadLetter>): ReadonlyMap<string,
   return Map.groupBy(letters, groupIdOf) as Map<string, Members>
 }
 
-/** Groups letters, the largest group first. `redrivesOf` tells how often a group was redriven. */
-export function groupLetters(
-  letters: Iterable<DeadLetter>,
-  redrivesOf: (groupId: string) => number,
-): readonly DeadLetterGroup[] {
-  return [...splitByGroup(letters)]
-    .map(([groupId, members]) => summarize(members, redrivesOf(groupId)))
-    .sort((one, other) => other.count - one.count)
-}
-
 /** Describes the group of the given dead letters. */
 export function summarize(members: Members, redrives: number): DeadLetterGroup {
   const { place, origin, contract, failure, handlerGroup } = members[0]
@@ -97,28 +87,10 @@ export function errorsOf(counted: readonly ErrorCount[]): Pick<DeadLetterGroup, 
   return { errorText: counted[0].sample, ...(errors.length > 1 ? { errors } : {}) }
 }
 
-function matchesDetails(
-  {
-    handlerGroup = defaultGroup,
-    orderingKey,
-    messageId,
-    sourceId = messageId,
-    errorText,
-    failure,
-  }: DeadLetter,
-  { handlerGroups, orderingKeys, sourceIds, errors }: DeadLetterFilter,
-): boolean {
-  return (
-    (handlerGroups?.includes(handlerGroup) ?? true) &&
-    (orderingKeys?.some((key) => key === orderingKey) ?? true) &&
-    (sourceIds?.includes(sourceId) ?? true) &&
-    (errors?.some((part) => failureMatches({ code: failure.code, text: errorText }, part)) ?? true)
-  )
-}
-
 /** Whether a dead letter matches a filter. */
 export function matchesFilter(letter: DeadLetter, filter: DeadLetterFilter): boolean {
   const { places, groups, contracts, tenants, messageIds, offsets, from, before } = filter
+  const { handlerGroups, orderingKeys, sourceIds, errors } = filter
   const { deadSince, partition, offset = -1 } = letter
   return (
     (places?.includes(letter.place) ?? true) &&
@@ -126,7 +98,11 @@ export function matchesFilter(letter: DeadLetter, filter: DeadLetterFilter): boo
     (contracts?.includes(letter.contract) ?? true) &&
     (tenants?.includes(letter.tenantId ?? '') ?? true) &&
     (messageIds?.includes(letter.messageId) ?? true) &&
-    matchesDetails(letter, filter) &&
+    (handlerGroups?.includes(letter.handlerGroup ?? defaultGroup) ?? true) &&
+    (orderingKeys?.some((key) => key === letter.orderingKey) ?? true) &&
+    (sourceIds?.includes(letter.sourceId ?? letter.messageId) ?? true) &&
+    (errors?.some((part) => failureMatches({ code: letter.failure.code, text: letter.errorText }, part)) ??
+      true) &&
     (offsets?.some((range) => range.partition === partition && offset >= range.from && offset <= range.to) ??
       true) &&
     (from === undefined || (deadSince !== undefined && deadSince >= from)) &&

@@ -32,6 +32,13 @@ export interface DestructiveStep {
   readonly leadsBack: boolean
 }
 
+/** What a step is checked against. */
+interface Terms {
+  readonly approval: Approval | undefined
+  readonly credentials: Credentials | undefined
+  readonly clock: Clock
+}
+
 /**
  * The guard for all destructive operations; checked again for each batch.
  *
@@ -39,15 +46,7 @@ export interface DestructiveStep {
  */
 export function assertAllowed(
   { place, count, leadsBack }: DestructiveStep,
-  {
-    approval,
-    credentials,
-    clock,
-  }: {
-    readonly approval: Approval | undefined
-    readonly credentials: Credentials | undefined
-    readonly clock: Clock
-  },
+  { approval, credentials, clock }: Terms,
 ): void {
   const { name, principal } = place
   if (credentials === undefined || principal === undefined) {

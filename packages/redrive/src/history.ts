@@ -42,9 +42,7 @@ export async function readHistory(
       last.set(letterId, step)
       if (step !== 'settled') continue
       gone.add(letterId)
-      const known = ofMessage.get(messageId)
-      if (known === undefined) ofMessage.set(messageId, new Set([redriveId]))
-      else known.add(redriveId)
+      ofMessage.getOrInsertComputed(messageId, () => new Set()).add(redriveId)
     }
   }
   const groupIds = [...new Set(letters.map(groupIdOf))]

@@ -6,8 +6,8 @@ import type { ResolvedOptions } from './broker-options.ts'
 import { isItselfFor, targetOf } from './broker-targets.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { countFitting, HeldLetters } from './held-letters.ts'
-import { handledBefore, statesOf } from './inbox-outcomes.ts'
-import type { MoveResult, OpenPlace } from './place.ts'
+import { statesOf } from './inbox-outcomes.ts'
+import type { Aftermath, MoveResult, OpenPlace } from './place.ts'
 import { readPlace } from './reading.ts'
 import { noRoomOnDisk, tooMuch } from './size-errors.ts'
 import { SpillFile } from './spill-file.ts'
@@ -168,7 +168,12 @@ export async function openBroker(
       if (clock.monotonic() >= heldUntil)
         return chosen.map(() => kept({ category: 'TIMEOUT', code: 'HOLD_LIMIT' }))
       const idsOf = (letter: DeadLetter): string[] => idsInInbox(letter, target)
-      const handled = await handledBefore(inbox, chosen.flatMap(idsOf))
+      // The receiver deduplicates the copies of the messages that it has already handled.
+      const handled = await statesOf(
+        inbox,
+        { ids: chosen.flatMap(idsOf), states: ['succeeded'] },
+        new Date(0),
+      )
       const copies = chosen.flatMap((letter) => {
         const [message, destination] = [held.messageOf(letter.letterId), targetOf(letter, target)]
         if (message === undefined || destination === undefined) return []
@@ -178,12 +183,8 @@ export async function openBroker(
       // Only messages can be missing here, since a plan excludes dead letters without a target.
       if (copies.length < chosen.length) return chosen.map((letter) => (isGone(letter) ? gone : unread))
       const outcomes = await transport.publisher.publish(copies)
-      return chosen.map((letter, index) =>
-        resultOf(
-          outcomes[index],
-          idsOf(letter).some((id) => handled.has(id)),
-        ),
-      )
+      const isHandled = (letter: DeadLetter): boolean => idsOf(letter).some((id) => handled.has(id))
+      return chosen.map((letter, index) => resultOf(outcomes[index], isHandled(letter)))
     },
     settle,
     purge: settle,
@@ -192,18 +193,13 @@ export async function openBroker(
       return depth?.consumers === 0 && depth.ready > 0
     },
     async aftermath(chosen, since, { redriveId, target }) {
-      const cameBack = new Map<string, number>()
-      for (const { letter } of held.all()) {
-        if (letter.redriveId !== redriveId) continue
-        cameBack.set(letter.messageId, (cameBack.get(letter.messageId) ?? 0) + 1)
-      }
+      const returned = held.all().filter(({ letter }) => letter.redriveId === redriveId)
+      const cameBack = Map.groupBy(returned, ({ letter }) => letter.messageId)
       const idsOf = (letter: DeadLetter): string[] => idsInInbox(letter, target)
-      const states = await statesOf(inbox, chosen.flatMap(idsOf), since)
-      return chosen.map((letter) => {
-        const left = cameBack.get(idOfCopy(letter)) ?? 0
-        cameBack.set(idOfCopy(letter), left - 1)
-        return left > 0 ? 'failedAgain' : (idsOf(letter).flatMap((id) => states.get(id) ?? [])[0] ?? 'untold')
-      })
+      const states = await statesOf(inbox, { ids: chosen.flatMap(idsOf) }, since)
+      const stateOf = (letter: DeadLetter): Aftermath =>
+        idsOf(letter).flatMap((id) => states.get(id) ?? [])[0] ?? 'untold'
+      return chosen.map((letter) => (cameBack.get(idOfCopy(letter))?.pop() ? 'failedAgain' : stateOf(letter)))
     },
     close,
   }

@@ -7,11 +7,9 @@ import { presentLetters } from './plan.ts'
 /** The ways in which redriving the chosen dead letters of a place may break the order of a key. */
 export function orderWarnings(
   chosen: readonly DeadLetter[],
-  {
-    place,
-    open,
-    history,
-  }: { readonly place: DeadLetterPlace; readonly open: OpenPlace; readonly history: History },
+  place: DeadLetterPlace,
+  open: OpenPlace,
+  history: History,
 ): { readonly overtaking: number; readonly warnings: readonly string[] } {
   const keyed = new Set(chosen.filter(({ orderingKey }) => orderingKey !== undefined))
   const queued = open.letters.filter((letter) => !history.isGone(letter))

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { types as valueTypes } from 'node:util'
 import { wireHeaders, type Headers, type HeaderValue, type InboundMessage } from '@litebus/core'
 import { hopHeaders, readLenientText, type Delivery } from '@litebus/core/adapter'
-import { findHeader, isFailure, isStorableText, failureCode } from '@litebus/core/internal'
+import { definedOptions, failureCode, findHeader, isFailure, isStorableText } from '@litebus/core/internal'
 import { messageIdOf, orderingKeyOf, redriveCopy } from '@litebus/delivery/internal'
 import type { DeadLetter } from './dead-letter.ts'
 import { fingerprintOf } from './fingerprint.ts'
@@ -60,46 +60,37 @@ export function readDelivery(delivery: Delivery, place: string): DeadLetter {
   const isNamed = ownId === messageIdOf(delivery)
   const fingerprint = fingerprintOf(message)
   const messageId = isNamed ? ownId : `unnamed-${fingerprint.slice(0, 16)}`
-  const firstFailureAt = readDate(headers, hopHeaders.firstFailureAt)
-  const tenantId = readLenientText(headers, wireHeaders.tenantId)
-  const orderingKey = orderingKeyOf(delivery)
-  const correlationId = readLenientText(headers, wireHeaders.correlationId)
-  const redriveId = readLenientText(headers, hopHeaders.redriveId)
-  const reference = message.body.byteLength === 0 ? readLenientText(headers, referenceHeader) : undefined
   // Our own header has the name that the transport accepts; on SQS that may be a queue URL of another account.
   const origin = readLenientText(headers, hopHeaders.originDestination) ?? foreignOrigin(message)
   // In a log each record has a unique position, but a recreated log reuses positions.
   const { deliveryId = '', staysReadable = false } = delivery
-  return {
+  return definedOptions<DeadLetter>({
     // An id is not enough: one message can fail in two queues or come back, and other programs may use an id twice.
     letterId: JSON.stringify([messageId, fingerprint, ...(staysReadable ? [deliveryId] : [])]),
     place,
     messageId,
     // It is written to the audit as the target.
     origin: origin !== undefined && isStorableText(origin) ? origin : '',
-    contract:
-      firstOf(types, (name) => readLenientText(headers, name)) ??
-      typeProperty(message.brokerProperties) ??
-      '',
+    contract: firstText(headers, types) ?? typeProperty(message.brokerProperties) ?? '',
     failure: failureOf(headers),
     attempts: attemptsOf(headers) ?? delivery.deliveryCount ?? 1,
     bytes: message.body.byteLength,
     ...(staysReadable ? { staysReadable, ...positionOf(deliveryId) } : {}),
-    ...(isNamed ? {} : { isUnnamed: true }),
-    ...(hasTypedHeaders(message) ? { hasTypedHeaders: true } : {}),
-    ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
+    isUnnamed: !isNamed || undefined,
+    hasTypedHeaders: hasTypedHeaders(message) || undefined,
+    firstFailureAt: readDate(headers, hopHeaders.firstFailureAt),
     ...timeOf(message),
-    ...(tenantId === undefined ? {} : { tenantId }),
-    ...(orderingKey === undefined ? {} : { orderingKey }),
-    ...(correlationId === undefined ? {} : { correlationId }),
-    ...(redriveId === undefined ? {} : { redriveId }),
-    ...(reference === undefined ? {} : { reference }),
-  }
+    tenantId: readLenientText(headers, wireHeaders.tenantId),
+    orderingKey: orderingKeyOf(delivery),
+    correlationId: readLenientText(headers, wireHeaders.correlationId),
+    redriveId: readLenientText(headers, hopHeaders.redriveId),
+    reference: message.body.byteLength === 0 ? readLenientText(headers, referenceHeader) : undefined,
+  })
 }
 
 function foreignOrigin({ headers, destination }: InboundMessage): string | undefined {
   const addressIn = (told: Headers): string | undefined =>
-    firstOf(origins, (name) => readLenientText(told, name)) ?? deathOf(told)?.queue ?? republishedFrom(told)
+    firstText(told, origins) ?? deathOf(told)?.queue ?? republishedFrom(told)
   const address = addressIn(withoutDelays(headers)) ?? addressIn(headers) ?? parentOf(destination)
   return address === undefined ? undefined : lastSegment(address)
 }
@@ -121,12 +112,9 @@ function withoutDelays(headers: Headers): Headers {
 }
 
 /** When it was parked, or else the time of the message. */
-function timeOf({
-  headers,
-  timestamp,
-  brokerProperties,
-}: InboundMessage): Pick<DeadLetter, 'deadSince' | 'sharesTimeWithCopies'> {
-  const parkedAt = firstOf(times, (name) => readDate(headers, name)) ?? deathOf(headers)?.time
+function timeOf(message: InboundMessage): Pick<DeadLetter, 'deadSince' | 'sharesTimeWithCopies'> {
+  const { headers, timestamp, brokerProperties } = message
+  const parkedAt = times.map((name) => readDate(headers, name)).find(Boolean) ?? deathOf(headers)?.time
   if (parkedAt !== undefined) return { deadSince: parkedAt }
   if (timestamp === undefined) return {}
   const isCopied = brokerProperties?.['timestamp'] !== undefined
@@ -157,8 +145,7 @@ function republishedFrom(headers: Headers): string | undefined {
 }
 
 function failureOf(headers: Headers): DeadLetter['failure'] {
-  const reasonIn = (told: Headers): string | undefined =>
-    firstOf(reasons, (name) => readLenientText(told, name)) ?? deathOf(told)?.reason
+  const reasonIn = (told: Headers): string | undefined => firstText(told, reasons) ?? deathOf(told)?.reason
   const said = reasonIn(withoutDelays(headers)) ?? reasonIn(headers)
   const category = readLenientText(headers, hopHeaders.failureCategory)
   const code = said === undefined ? 'UNKNOWN' : codeOf(said)
@@ -221,10 +208,6 @@ function typeProperty(properties: Readonly<Record<string, string | number>> | un
   return typeof type === 'string' ? type : undefined
 }
 
-function firstOf<T>(names: readonly string[], read: (name: string) => T | undefined): T | undefined {
-  for (const name of names) {
-    const value = read(name)
-    if (value !== undefined) return value
-  }
-  return undefined
+function firstText(headers: Headers, names: readonly string[]): string | undefined {
+  return names.map((name) => readLenientText(headers, name)).find((text) => text !== undefined)
 }

@@ -3,19 +3,18 @@ import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapte
 import { isolateLogger } from '@litebus/core/internal'
 import { approvedGroups, groupsToRedrive } from './approved.ts'
 import {
-  readRequest,
   checkShape,
   listingDefaults,
   maxLimit,
+  readRequest,
   requestDefaults,
   resolvePace,
-  type RedriveRequest,
 } from './arguments.ts'
-import { purgeBatch } from './batch.ts'
+import { purgeBatch, type BatchParts } from './batch.ts'
 import { leavesCancelled, openPlace, type Opening } from './cancelled.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
-import { groupLetters, matchesFilter, type DeadLetterGroup } from './groups.ts'
+import { matchesFilter, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
@@ -80,23 +79,26 @@ export function createRedrive(options: RedriveOptions): Redrive {
       })
     }
   }
-  /** Opens a place to change it. */
+  /** Opens each place of a plan to change the dead letters that are chosen there now. */
   const changing = async (
-    place: DeadLetterPlace,
-    { request, approval }: { readonly request: RedriveRequest; readonly approval: Approval },
-    work: (open: OpenPlace, history: History) => Promise<void>,
+    { request, redriveId, groups }: RedrivePlan,
+    approval: Approval,
+    work: (place: DeadLetterPlace, chosen: readonly DeadLetter[], parts: BatchParts) => Promise<void>,
   ): Promise<void> => {
-    // Check the guard first, so that an unauthorized call does not open the place and hold its dead letters.
-    assertAllowed({ place, count: 0, leadsBack: false }, { approval, credentials, clock })
-    await audit.forget(new Date(clock.now() - auditRetentionMs)).catch((error: unknown) => {
-      logger.warn('old records of the redrive audit could not be deleted', { error: String(error) })
-    })
-    const opening = { filter: request, onlyLooks: false, passesCancelled: leavesCancelled(request) }
-    await within(place, opening, async (open, history) => {
-      // Settle records that were already removed: a log resumes after its settled prefix, so the next read is shorter.
-      await open.settle(open.letters.filter((letter) => history.isGone(letter)))
-      await work(open, history)
-    })
+    for (const place of meant({ places: groups.map((group) => group.place) })) {
+      // Check the guard first, so that an unauthorized call does not open the place and hold its dead letters.
+      assertAllowed({ place, count: 0, leadsBack: false }, { approval, credentials, clock })
+      await audit.forget(new Date(clock.now() - auditRetentionMs)).catch((error: unknown) => {
+        logger.warn('old records of the redrive audit could not be deleted', { error: String(error) })
+      })
+      const opening = { filter: request, onlyLooks: false, passesCancelled: leavesCancelled(request) }
+      await within(place, opening, async (open, history) => {
+        // Settle records that were already removed: a log resumes after its settled prefix, so the next read is shorter.
+        await open.settle(open.letters.filter((letter) => history.isGone(letter)))
+        const { chosen } = await selectLetters(open, history, { request, redriveId })
+        await work(place, chosen, { open, audit, history, approval, redriveId, clock })
+      })
+    }
   }
 
   return {
@@ -120,7 +122,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
         }
         await within(place, { filter, onlyLooks: true }, (open, history) => {
           const letters = presentLetters(open, history).filter((letter) => matchesFilter(letter, filter))
-          groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
+          for (const [groupId, members] of splitByGroup(letters))
+            groups.push(summarize(members, history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
           if (open.isMoreUncertain === true) uncertain.push(place.name)
           if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
@@ -208,11 +211,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (place.keepsHeaderTypes !== true && request.forPurge !== true)
             note(countedNote('typedHeaders', typed))
-          const { overtaking, warnings } = orderWarnings(request.forPurge === true ? [] : chosen, {
-            place,
-            open,
-            history,
-          })
+          const { overtaking, warnings } = orderWarnings(request.forPurge ? [] : chosen, place, open, history)
           counts.overtakingCount += overtaking
           note(countedNote('overtaking', overtaking), ...warnings)
           const oldSince = clock.now() - 0.9 * (place.retentionMs ?? Number.POSITIVE_INFINITY)
@@ -250,7 +249,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       }
     },
     async execute(plan, { approval, signal, onProgress = () => undefined, ...given }) {
-      const { redriveId, request, groups } = plan
+      const { redriveId, request } = plan
       const pace = resolvePace(given)
       const limiter = createRateLimiter(pace.ratePerSecond, clock)
       const { target } = request
@@ -268,43 +267,32 @@ export function createRedrive(options: RedriveOptions): Redrive {
           completeAudit(unfinished, { open, audit, clock }),
         )
       }
-      for (const place of meant({ places: groups.map((group) => group.place) })) {
-        await changing(place, { request, approval }, async (open, history) => {
-          const { chosen } = await selectLetters(open, history, { request, redriveId })
-          const approved = groupsToRedrive(plan, place, chosen)
-          const guard = (batch: readonly DeadLetter[]): void => {
-            const leadsBack = batch.some((letter) => open.isItself(open.targetOf(letter, target) ?? ''))
-            assertAllowed({ place, count: batch.length, leadsBack }, { approval, credentials, clock })
-          }
-          const parts = { open, audit, history, approval, redriveId, target, clock, signal, onUnaudited }
-          reports.push(
-            ...(await redriveGroups(approved, { ...parts, request, pace, limiter, guard, onProgress })),
-          )
-        })
-      }
+      await changing(plan, approval, async (place, chosen, shared) => {
+        const { open } = shared
+        const guard = (batch: readonly DeadLetter[]): void => {
+          const leadsBack = batch.some((letter) => open.isItself(open.targetOf(letter, target) ?? ''))
+          assertAllowed({ place, count: batch.length, leadsBack }, { approval, credentials, clock })
+        }
+        const parts = { ...shared, target, signal, onUnaudited, request, pace, limiter, guard, onProgress }
+        reports.push(...(await redriveGroups(groupsToRedrive(plan, place, chosen), parts)))
+      })
       return { redriveId, groups: reports }
     },
     async purge(plan, given) {
-      const { redriveId, request, groups } = plan
       checkShape(given, { approval: 'any?', onProgress: 'function?' })
       const { approval, onProgress } = given
       let purged = 0
-      for (const place of meant({ places: groups.map((group) => group.place) })) {
-        await changing(place, { request, approval }, async (open, history) => {
-          const { chosen } = await selectLetters(open, history, { request, redriveId })
-          const letters = approvedGroups(plan, place, chosen).flatMap((group) => group.letters)
-          for (let start = 0; start < letters.length; start += maxBatch) {
-            const batch = letters.slice(start, start + maxBatch)
-            // Reclaim before the guard, since reclaiming may take long.
-            await open.reclaim?.(batch)
-            assertAllowed({ place, count: batch.length, leadsBack: false }, { approval, credentials, clock })
-            const parts = { open, audit, history, approval, redriveId, clock }
-            const results = await purgeBatch(batch, parts)
-            purged += results.filter(({ result }) => result.kind !== 'kept').length
-            onProgress?.(purged)
-          }
-        })
-      }
+      await changing(plan, approval, async (place, chosen, parts) => {
+        const letters = approvedGroups(plan, place, chosen).flatMap((group) => group.letters)
+        for (let start = 0; start < letters.length; start += maxBatch) {
+          const batch = letters.slice(start, start + maxBatch)
+          // Reclaim before the guard, since reclaiming may take long.
+          await parts.open.reclaim?.(batch)
+          assertAllowed({ place, count: batch.length, leadsBack: false }, { approval, credentials, clock })
+          purged += (await purgeBatch(batch, parts)).filter(({ result }) => result.kind !== 'kept').length
+          onProgress?.(purged)
+        }
+      })
       return purged
     },
   }

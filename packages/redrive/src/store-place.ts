@@ -1,7 +1,8 @@
 import type { MessageRecord, MessageStore } from '@litebus/core'
 import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { DeadLetter } from './dead-letter.ts'
-import type { Aftermath, DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
+import { statesOf } from './inbox-outcomes.ts'
+import type { DeadLetterPlace, MoveResult, OpenPlace } from './place.ts'
 import { readRecords } from './read-records.ts'
 import { createStoreSearch } from './store-search.ts'
 
@@ -59,11 +60,9 @@ function openStore(
     settle: (letters) => Promise.resolve(letters.map(() => done)),
     purge: (letters) => change(store, letters, 'purge'),
     async aftermath(letters, since) {
-      const found = new Map<string, Aftermath>()
       const ids = letters.map(({ messageId }) => messageId)
       const states = ['succeeded', 'parked', 'retryScheduled'] as const
-      for await (const record of readRecords(store, { ids, states }))
-        found.set(record.message.id, aftermathOf(record, since))
+      const found = await statesOf(store, { ids, states }, since)
       return letters.map(({ messageId }) => found.get(messageId) ?? 'pending')
     },
     async removedOf(ids) {
@@ -101,11 +100,4 @@ async function idsOf(records: AsyncIterable<MessageRecord>): Promise<readonly st
   const ids: string[] = []
   for await (const { message } of records) ids.push(message.id)
   return ids
-}
-
-/** The outcome of a stored message since the given time. */
-export function aftermathOf(record: MessageRecord, since: Date): Aftermath {
-  if (record.state === 'succeeded') return 'completed'
-  const last = record.failures.at(-1)
-  return record.state === 'parked' || (last !== undefined && last.at > since) ? 'failedAgain' : 'pending'
 }

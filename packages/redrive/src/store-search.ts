@@ -81,7 +81,7 @@ function letterOf(
   history: boolean,
 ): DeadLetter {
   const { category = 'UNKNOWN', code = 'UNKNOWN', text } = failures.at(-1) ?? {}
-  return {
+  return definedOptions<DeadLetter>({
     letterId: message.id,
     place,
     messageId: message.id,
@@ -91,19 +91,17 @@ function letterOf(
     attempts,
     bytes,
     contractVersion: message.contractVersion,
-    ...definedOptions<Partial<DeadLetter>>({
-      storePartition: partition,
-      handlerGroup: message.group,
-      orderingKey: message.orderingKey,
-      correlationId: message.correlationId,
-      causationId: message.causationId,
-      failures: history ? failures : undefined,
-      sourceId: message.sourceId,
-      idempotencyKey: message.idempotencyKey,
-    }),
-    ...(text === undefined ? {} : { errorText: text }),
-    ...(firstFailureAt === undefined ? {} : { firstFailureAt }),
-    ...(endedAt === undefined ? {} : { deadSince: endedAt }),
-    ...(message.tenantId === undefined ? {} : { tenantId: message.tenantId }),
-  }
+    storePartition: partition,
+    handlerGroup: message.group,
+    orderingKey: message.orderingKey,
+    correlationId: message.correlationId,
+    causationId: message.causationId,
+    failures: history ? failures : undefined,
+    sourceId: message.sourceId,
+    idempotencyKey: message.idempotencyKey,
+    errorText: text,
+    firstFailureAt,
+    deadSince: endedAt,
+    tenantId: message.tenantId,
+  })
 }

@@ -2,8 +2,8 @@
 import type { ActionApproval, ActionPlan, Bounds } from '@litebus/operations'
 import { totalOf } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf } from '../http/form.ts'
-import { countField, reasonField } from '../ui/components.ts'
+import { signatureOf } from '../http/form.ts'
+import { countField, currentUrl, reasonField } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import type { Visit } from '../visit.ts'
 import { permissionsFor, type ActionName } from './catalog.ts'
@@ -16,20 +16,20 @@ function needsCount(name: Name, total: number): boolean {
 }
 
 /** @throws HttpError if the guard refuses the database role of the console. */
-export async function requireOperator({ operations, read }: Visit, purpose: string): Promise<void> {
-  const refusal = await read(operations.redriveRefusal())
+export async function requireOperator({ operations }: Visit, purpose: string): Promise<void> {
+  const refusal = await operations.redriveRefusal()
   if (refusal !== undefined) throw new HttpError(409, `This console may not ${purpose}: ${refusal}.`)
 }
 
 /** The URL to which the form of a plan posts. */
-export function confirmationUrl(query: URLSearchParams, { bounds, effects }: ActionPlan): string {
-  const target = new URLSearchParams(query)
-  target.set('action-id', bounds.actionId)
-  target.set('limit', String(bounds.limit))
-  target.set('stored-by', bounds.storedBy)
-  if (bounds.states !== undefined) target.set('states', bounds.states.join())
-  target.set('total', String(totalOf(effects)))
-  return `?${target.toString()}`
+export function confirmationUrl(visit: Pick<Visit, 'query'>, { bounds, effects }: ActionPlan): string {
+  return currentUrl(visit, {
+    'action-id': bounds.actionId,
+    limit: String(bounds.limit),
+    'stored-by': bounds.storedBy,
+    states: bounds.states?.join(),
+    total: String(totalOf(effects)),
+  })
 }
 
 /** The fields with which the user confirms a plan. */
@@ -43,29 +43,20 @@ export function approvalFields(name: Name, visit: Visit, { count, effects }: Act
 }
 
 /** @throws HttpError if the form has no plan, or lacks its reason or count. */
-export function approvalOf(
-  name: Name,
-  { query, access }: Visit,
-  form: URLSearchParams,
-): ActionApproval & Bounds {
-  const {
-    limit = '',
-    total = limit,
-    'action-id': actionId,
-    'stored-by': storedBy,
-    states,
-  } = Object.fromEntries(query)
+export function approvalOf(name: Name, visit: Visit, form: URLSearchParams): ActionApproval & Bounds {
+  const query = Object.fromEntries(visit.query)
+  const { limit = '', total = limit, 'action-id': actionId, 'stored-by': storedBy, states } = query
   if (
     ![limit, total].every((text) => /^\d{1,15}$/u.test(text)) ||
     actionId === undefined ||
     storedBy === undefined
   )
     throw new HttpError(400, 'Preview the action first.')
-  const reason = reasonOf(form)
+  const signature = signatureOf(visit, form)
   if (needsCount(name, Number(total)) && form.get('count')?.trim() !== total)
     throw new HttpError(400, `Type ${total}, the count of the preview, to confirm. Nothing was changed.`)
   return {
-    ...{ actor: access.actor, reason, actionId, limit: Number(limit), storedBy },
+    ...{ ...signature, actionId, limit: Number(limit), storedBy },
     states: states?.split(',').filter(Boolean) as Bounds['states'],
   }
 }

@@ -1,5 +1,5 @@
 /* A form has no second step. Input that is legal, but probably a mistake, is therefore refused until its user insists on it. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { isPadded, noteOnRounding } from '@litebus/operations/internal'
 import { describeNote, type Operations } from '@litebus/operations'
 import { isLiteBusError } from '@litebus/core'
@@ -28,10 +28,7 @@ export function doubtOf(
   const rounded = noteOnRounding(body)
   const rounding = rounded && describeNote(rounded)
   const warnings = [...others, rounding].filter((warning) => warning !== undefined)
-  const token = createHash('sha256')
-    .update(JSON.stringify([warnings, rounding && body]))
-    .digest('hex')
-    .slice(0, 16)
+  const token = hash('sha256', JSON.stringify([warnings, rounding && body])).slice(0, 16)
   if (warnings.length === 0 || [token, 'all'].includes(form.get('as-typed') ?? '')) return undefined
   const advice = 'Nothing was changed. Correct your input, or choose “Use it as typed” and submit it again.'
   return new HttpError(400, [...warnings, advice].join('\n'), { 'litebus-as-typed': token })
@@ -58,12 +55,6 @@ export function explainingSchema(
 
 /** The client script adds this choice to a refusal. A browser without scripts has it from the start. */
 export function asTypedField(): Content {
-  return tag(
-    'noscript',
-    tag(
-      'label.choice',
-      element('input', { type: 'checkbox', name: 'as-typed', value: 'all' }),
-      'Use it as typed',
-    ),
-  )
+  const checkbox = element('input', { type: 'checkbox', name: 'as-typed', value: 'all' })
+  return tag('noscript', tag('label.choice', checkbox, 'Use it as typed'))
 }

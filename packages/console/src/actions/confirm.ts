@@ -2,8 +2,8 @@ import type { Action } from '@litebus/operations'
 import { choices, countedFor, describePlan } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
-import { actionForm, detail, notice, urlOf, card } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { actionForm, card, inputField, notice, urlOf } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
 import { formatCount, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import {
@@ -32,14 +32,17 @@ type Request = Exclude<Action, { action: 'correct' | 'signal' | 'send' }>
 
 /** Shows what an action would do, with the form that confirms it. */
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
-  const { operations, query, read, now } = visit
+  const { operations, query, now } = visit
   const { label, appliesTo, isDestructive, switches = [] } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   if (ofStep?.fromStep === unchosenStep) return stepChoicePage(visit)
-  const plan = await read(operations.preview(request))
+  const plan = await operations.preview(request)
   const { count, omitted, notes, refusal, causes = [] } = plan
   const isEmpty = count === 0 && appliesTo !== undefined
+  // A bare "Cancel" would read as leaving the form.
+  const submit =
+    name === 'cancel' || name === 'redrive' ? `${label} ${countedFor(name, count, formatCount)}` : label
   return {
     heading: ofStep ? 'Rerun from a step' : name === 'redrive' ? 'Plan a redrive' : label,
     ...(name === 'redrive' && { section: 'dead-letters' }),
@@ -67,15 +70,8 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       !isEmpty &&
         refusal === undefined &&
         actionForm(
-          confirmationUrl(query, plan),
-          // A bare "Cancel" would read as leaving the form.
-          {
-            label:
-              name === 'cancel' || name === 'redrive'
-                ? `${label} ${countedFor(name, count, formatCount)}`
-                : label,
-            isDestructive,
-          },
+          confirmationUrl(visit, plan),
+          { label: submit, isDestructive },
           name === 'moveTimer' && timeField(now),
           approvalFields(name, visit, plan),
         ),
@@ -126,10 +122,6 @@ function subjectOf(request: Request): PlanRows {
 }
 
 function timeField(now: number): Content {
-  return tag(
-    'label',
-    'New time in UTC',
-    element('input', { type: 'datetime-local', name: 'to', step: 1, required: true }),
-    detail(`It is now ${formatTime(new Date(now))}. With an earlier time, the timer fires at once.`),
-  )
+  const hint = `It is now ${formatTime(new Date(now))}. With an earlier time, the timer fires at once.`
+  return inputField('New time in UTC', { type: 'datetime-local', name: 'to', step: 1, required: true }, hint)
 }

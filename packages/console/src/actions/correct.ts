@@ -2,10 +2,10 @@ import { isUtf8 } from 'node:buffer'
 import { createHash } from 'node:crypto'
 import { describeNote } from '@litebus/operations'
 import { HttpError, messageOf, statusOf } from '../http/errors.ts'
-import { reasonOf } from '../http/form.ts'
+import { signatureOf } from '../http/form.ts'
 import { readPayload } from '../pages/payload.ts'
-import { actionForm, link, reasonField, urlOf, payloadField } from '../ui/components.ts'
-import { element, tag } from '../ui/elements.ts'
+import { actionForm, hiddenField, link, payloadField, reasonField, urlOf } from '../ui/components.ts'
+import { tag } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import { planCard, planLayout } from '../ui/plan.ts'
@@ -16,9 +16,6 @@ import { resultQuery } from './result.ts'
 import { consoleWords } from '../ui/words.ts'
 import { requireOperator } from './approval.ts'
 
-/** In a URL-encoded form, one byte of a payload can take six. */
-export const maxCorrectionBytes: number = 8 * maxPayloadBytes
-
 const digestOf = (body: Uint8Array): string => createHash('sha256').update(body).digest('hex').slice(0, 16)
 
 /** The form that replaces a payload. */
@@ -27,8 +24,8 @@ export async function correctionPage(visit: Visit): Promise<View> {
   const { axis, id, body } = await readPayload(visit)
   await requireOperator(visit, 'correct payloads')
   const value = editableText(body)
-  const { notes, refusal } = await visit
-    .read(operations.preview({ action: 'correct', axis, id, body }))
+  const { notes, refusal } = await operations
+    .preview({ action: 'correct', axis, id, body })
     .catch((error: unknown) => {
       if (statusOf(error) !== 400) throw error
       return { notes: [`The stored payload is invalid: ${messageOf(error)}`], refusal: undefined }
@@ -47,7 +44,7 @@ export async function correctionPage(visit: Visit): Promise<View> {
         urlOf('correct', { axis, id }),
         label,
         // Not in the URL, where an access log would keep it.
-        element('input', { type: 'hidden', name: 'digest', value: digestOf(body) }),
+        hiddenField('digest', digestOf(body)),
         payloadField(
           14,
           'The message keeps its place in its ordering key, and the original payload is kept.',
@@ -75,7 +72,7 @@ function editableText(body: Uint8Array): string {
 
 /** Replaces a payload, if it is still the one that the form has shown. */
 export async function confirmCorrection(visit: Visit, form: URLSearchParams): Promise<string> {
-  const approval = { actor: visit.access.actor, reason: reasonOf(form) }
+  const approval = signatureOf(visit, form)
   const body = form.get('body')?.replaceAll('\r\n', '\n')
   if (body === undefined) throw new HttpError(400, 'Enter the new payload. Nothing was changed.')
   const { axis, id, body: stored } = await readPayload(visit)
@@ -86,7 +83,7 @@ export async function confirmCorrection(visit: Visit, form: URLSearchParams): Pr
     )
   requireExactNumbers(form)
   const { contractName: contract = '', contractVersion: version } =
-    (await visit.read(visit.operations.message(axis, id)))?.message ?? {}
+    (await visit.operations.message(axis, id))?.message ?? {}
   const result = await visit.operations
     .act({ action: 'correct', axis, id, body }, approval)
     .catch(explainingSchema(visit, { contract, version, body }))

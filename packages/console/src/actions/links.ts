@@ -6,7 +6,7 @@ import type {
   MessageSummary,
   Page,
 } from '@litebus/operations'
-import { button, urlOf, type Query } from '../ui/components.ts'
+import { button, buttons, hiddenField, urlOf, type Query } from '../ui/components.ts'
 import { element, type Content } from '../ui/elements.ts'
 import type { Visit } from '../visit.ts'
 import { catalog, permissionsFor, type ActionName } from './catalog.ts'
@@ -79,31 +79,23 @@ export function messageActions(
 export async function readActions(
   visit: Visit,
   messages: readonly MessageSummary[],
-): Promise<(message: MessageSummary) => Content[]> {
+): Promise<(message: MessageSummary) => Content> {
   const items: ExplainedMessage[] = []
   for (const [axis, some] of Map.groupBy(messages, (one) => one.axis))
     items.push(
-      ...(await visit.read(visit.operations.messages({ axis, ids: some.map(({ id }) => id), limit: 1000 })))
-        .items,
+      ...(await visit.operations.messages({ axis, ids: some.map(({ id }) => id), limit: 1000 })).items,
     )
-  return ({ axis, id, partition }) =>
-    items
-      .filter(({ message }) => message.axis === axis && message.id === id && message.partition === partition)
-      .flatMap((item) => messageActions(visit, item))
+  return ({ axis, id, partition }) => {
+    const item = items.find(
+      ({ message }) => message.axis === axis && message.id === id && message.partition === partition,
+    )
+    return item && buttons(...messageActions(visit, item))
+  }
 }
 
 /** The actions that a user may take on some of the messages of a list. A correction is made for one message at a time. */
 function listActions(visit: Visit, items: readonly ExplainedMessage[]): MessageAction[] {
-  const order: readonly MessageAction[] = [
-    'redrive',
-    'signal',
-    'rerunFromStep',
-    'rerun',
-    'runNow',
-    'cancel',
-    'skip',
-    'purge',
-  ]
+  const order = ['redrive', 'signal', 'rerunFromStep', 'rerun', 'runNow', 'cancel', 'skip', 'purge'] as const
   return order.filter(
     (action) =>
       mayPerform(visit, action) && items.some(({ allowedActions }) => allowedActions.includes(action)),
@@ -171,8 +163,6 @@ export function rowActions(
         `${label}…`,
       ),
     ),
-    Object.entries(fields).map(
-      ([name, value]) => value !== undefined && element('input', { type: 'hidden', name, value }),
-    ),
+    Object.entries(fields).map(([name, value]) => value !== undefined && hiddenField(name, value)),
   ]
 }

@@ -2,8 +2,8 @@
 import { selectedIn } from '@litebus/core/internal'
 import type { Action, ActionResult } from '@litebus/operations'
 import { countedFor, describeEffects } from '@litebus/operations/internal'
-import { notice, partOf, type Query } from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
+import { headedNotice, partOf, type Query } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import type { Visit } from '../visit.ts'
 import { actionNames } from './catalog.ts'
@@ -14,22 +14,15 @@ export function resultQuery(done: Action['action'], { actionId, count, missed }:
 }
 
 /** The result of the action that has led to this page. */
-export async function resultNotice({ query, operations, read }: Visit): Promise<Content> {
+export async function resultNotice({ query, operations }: Visit): Promise<Content> {
   const name = [...actionNames, 'signal' as const].find((one) => one === query.get('done'))
   if (name === undefined || query.has('after')) return undefined
-  return partOf('The result', read(operations.effectsOf(query.get('action-id') ?? '')), (effects) => {
+  const result = operations.effectsOf(query.get('action-id') ?? '').then((effects) => {
     if (effects === undefined) return undefined
     const [headline, ...others] = describeEffects(name, effects, { isPlan: false, formatCount })
     const missed = Number(query.get('limit')) - selectedIn(effects)
-    return notice(
-      missed > 0 ? 'warning' : 'good',
-      tag('strong', `Done: ${headline}`),
-      others.map((sentence) => tag('p', sentence)),
-      missed > 0 &&
-        tag(
-          'p',
-          `${countedFor(name, missed, formatCount)} no longer matched. Repeat the action only for those that it has missed.`,
-        ),
-    )
+    const advice = `${countedFor(name, missed, formatCount)} no longer matched. Repeat the action only for those that it has missed.`
+    return headedNotice(missed > 0 ? 'warning' : 'good', `Done: ${headline}`, ...others, missed > 0 && advice)
   })
+  return partOf('The result', result)
 }

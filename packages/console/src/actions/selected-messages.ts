@@ -13,7 +13,7 @@ export async function selectedCard(
 ): Promise<Content> {
   if (ids === undefined) return undefined
   const shown = ids.slice(0, pageSize)
-  const { items } = await visit.read(visit.operations.messages({ axis, ids: shown, limit: pageSize }))
+  const { items } = await visit.operations.messages({ axis, ids: shown, limit: pageSize })
   return card(
     'Selected messages',
     unmatchedIds.length > 0 &&

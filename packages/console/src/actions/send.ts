@@ -2,19 +2,23 @@ import { isUtf8 } from 'node:buffer'
 import { uuidV7 } from '@litebus/core/internal'
 import type { MessageSummary, SendableContract } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf } from '../http/form.ts'
+import { signatureOf } from '../http/form.ts'
+import { readPayload } from '../pages/payload.ts'
 import {
   actionForm,
   button,
   card,
   detail,
   facts,
+  headedNotice,
+  hiddenField,
+  inputField,
   link,
   notice,
+  payloadField,
   reasonField,
   table,
   urlOf,
-  payloadField,
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -51,8 +55,8 @@ export function copyLink(visit: Visit, { axis, id, bytes, contractName }: Messag
 
 /** The list of contracts or, for one of them, the form of a new job. */
 export async function sendPage(visit: Visit): Promise<View> {
-  const { query, read, operations } = visit
-  const contracts = await read(operations.sendableContracts())
+  const { query, operations } = visit
+  const contracts = await operations.sendableContracts()
   const original = await readOriginal(visit)
   const name = original?.message.contractName ?? query.get('contract')
   if (name === null) return { heading, content: contractList(contracts) }
@@ -62,7 +66,7 @@ export async function sendPage(visit: Visit): Promise<View> {
       heading,
       content: [notice('warning', `This service has no handler for ${name}.`), contractList(contracts)],
     }
-  const refusal = contract.refusal ?? (await read(operations.redriveRefusal()))
+  const refusal = contract.refusal ?? (await operations.redriveRefusal())
   if (refusal !== undefined) throw new HttpError(409, `This console may not send ${name}: ${refusal}.`)
   return {
     heading,
@@ -85,15 +89,13 @@ function contractList(contracts: readonly SendableContract[]): Content {
   )
 }
 
-async function readOriginal({ query, access, operations, read }: Visit): Promise<Original | undefined> {
+async function readOriginal(visit: Visit): Promise<Original | undefined> {
+  const { query, access, operations } = visit
   const id = query.get('copy')
   if (id === null) return undefined
   requirePermissions(access, ['payloads'])
-  const details = await read(operations.message('inbox', id))
-  const stored = details && (await read(operations.payload('inbox', id)))
-  if (details === undefined || stored === undefined)
-    throw new HttpError(404, 'This payload does not exist. Retention or an erasure may have deleted it.')
-  const { body, decryptionError } = stored
+  const { body, decryptionError } = await readPayload(visit, 'inbox', id)
+  const details = await operations.message('inbox', id)
   if (decryptionError !== undefined)
     throw new HttpError(409, `This payload cannot be decrypted: ${decryptionError}.`)
   if (body.byteLength > maxPayloadBytes || !isUtf8(body))
@@ -101,7 +103,7 @@ async function readOriginal({ query, access, operations, read }: Visit): Promise
       409,
       `The console copies only text of up to ${counted(maxPayloadBytes, 'byte')}. Use litebus send for this payload.`,
     )
-  return { message: details.message, payload: formatPayload(body) }
+  return details && { message: details.message, payload: formatPayload(body) }
 }
 
 function about({ groups, isValidated }: SendableContract, original: Original | undefined): Content {
@@ -148,13 +150,11 @@ function exampleList({ examples = [] }: SendableContract): Content {
 function form(visit: Visit, contract: SendableContract, original: Original | undefined): Content {
   const { name, versions } = contract
   const { tenantId, orderingKey, contractVersion } = original?.message ?? {}
-  const field = (label: string, attributes: Parameters<typeof element>[1]): Content =>
-    tag('label', label, element('input', { autocomplete: 'off', ...attributes }))
   return actionForm(
     urlOf('send', { contract: name, copy: original?.message.id }),
     'Send job',
     // With this id, a second submit finds the job of the first, on any replica.
-    element('input', { type: 'hidden', name: 'id', value: uuidV7() }),
+    hiddenField('id', uuidV7()),
     tag(
       'div.payload-field',
       payloadField(10, 'In JSON. For a job without a payload, enter null.', original?.payload),
@@ -171,10 +171,10 @@ function form(visit: Visit, contract: SendableContract, original: Original | und
           versions.map((one) => element('option', { selected: one === contractVersion }, String(one))),
         ),
       ),
-      field('Delay in seconds', { name: 'delay', type: 'number', min: 0 }),
-      field('Tenant', { name: 'tenant', value: tenantId }),
-      field('Ordering key', { name: 'key', value: orderingKey }),
-      field('Idempotency key', { name: 'idempotency-key' }),
+      inputField('Delay in seconds', { name: 'delay', type: 'number', min: 0 }),
+      inputField('Tenant', { name: 'tenant', value: tenantId }),
+      inputField('Ordering key', { name: 'key', value: orderingKey }),
+      inputField('Idempotency key', { name: 'idempotency-key' }),
     ),
     asTypedField(),
     reasonField(visit),
@@ -190,9 +190,9 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   if (messageId === undefined) throw new HttpError(400, 'Open the form first. Nothing was changed.')
   if (delay !== undefined && !/^\d{1,9}$/u.test(delay))
     throw new HttpError(400, 'Give the delay as a whole number of seconds. Nothing was changed.')
-  const approval = { actor: visit.access.actor, reason: reasonOf(fields) }
+  const approval = signatureOf(visit, fields)
   const copy = visit.query.get('copy')
-  const copied = copy === null ? undefined : (await visit.read(operations.message('inbox', copy)))?.message
+  const copied = copy === null ? undefined : (await operations.message('inbox', copy))?.message
   const request = {
     action: 'send' as const,
     contract: visit.query.get('contract') ?? '',
@@ -214,7 +214,7 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   ])
   if (doubt !== undefined) {
     // Nobody should be asked to insist on a job that is refused anyway.
-    await visit.read(operations.preview(request)).catch(explain)
+    await operations.preview(request).catch(explain)
     throw doubt
   }
   const { id, count, existing } = await operations.act(request, approval).catch(explain)
@@ -233,15 +233,9 @@ export function repeatNotice({ query }: Visit): Content {
   if (existed === null) return undefined
   if (existed === '')
     return notice('info', 'This job existed already, and keeps its payload. No second one was created.')
-  return notice(
+  return headedNotice(
     'warning',
-    tag(
-      'strong',
-      'This job existed already. Its payload is deleted or cannot be read, so it may differ from yours, which was discarded.',
-    ),
-    tag(
-      'p',
-      'If it waits or is a dead letter, correct its payload. To run your payload as a second job, use a new idempotency key.',
-    ),
+    'This job existed already. Its payload is deleted or cannot be read, so it may differ from yours, which was discarded.',
+    'If it waits or is a dead letter, correct its payload. To run your payload as a second job, use a new idempotency key.',
   )
 }

@@ -1,9 +1,15 @@
-import type { MessageSelection } from '@litebus/operations'
+import type {
+  ActionApproval,
+  ActionResult,
+  MessageSelection,
+  SignalRequest,
+  SignalSelection,
+} from '@litebus/operations'
 import { describePlan } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf } from '../http/form.ts'
-import { actionForm, detail, reasonField, urlOf, payloadField } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { signatureOf } from '../http/form.ts'
+import { actionForm, inputField, payloadField, reasonField, urlOf } from '../ui/components.ts'
+import type { Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import {
@@ -28,9 +34,9 @@ function addressOf({ query }: Visit): Record<'id' | 'step' | 'signal', string> {
 
 /** The form that sends a signal to a waiting step. */
 export async function signalPage(visit: Visit): Promise<View> {
-  const { operations, read } = visit
+  const { operations } = visit
   const { id, step, signal } = addressOf(visit)
-  const details = await read(operations.message('inbox', id))
+  const details = await operations.message('inbox', id)
   if (details?.steps?.some(({ name, signals }) => name === step && signals?.includes(signal)) !== true)
     throw new HttpError(409, 'This step does not wait for this signal. Reload the page of its message.')
   await requireOperator(visit, 'send signals')
@@ -56,9 +62,7 @@ export async function signalPage(visit: Visit): Promise<View> {
 /** Sends the signal, if its step still waits. */
 export async function confirmSignal(visit: Visit, form: URLSearchParams): Promise<string> {
   const request = { ...addressOf(visit), ...payloadOf(form) }
-  const { count } = await visit.operations
-    .act({ action: 'signal', ...request }, { actor: visit.access.actor, reason: reasonOf(form) })
-    .catch(explainingSchema(visit, { ...request, contract: request.signal }))
+  const { count } = await send(visit, request, signatureOf(visit, form))
   if (count === 0)
     throw new HttpError(409, 'This step has its signal already, or its job has ended. Nothing was changed.')
   return urlOf('message', { axis: 'inbox', id: request.id })
@@ -72,7 +76,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
   const plan =
     signal === undefined
       ? undefined
-      : await visit.read(visit.operations.preview({ action: 'signal', ...selection, signal, keepIfFailed }))
+      : await visit.operations.preview({ action: 'signal', ...selection, signal, keepIfFailed })
   const query = new URLSearchParams(visit.query)
   query.set('signal', signal ?? '')
   return {
@@ -93,7 +97,7 @@ export async function signalsPage(visit: Visit): Promise<View> {
         plan.count > 0 &&
         plan.refusal === undefined &&
         actionForm(
-          confirmationUrl(query, plan),
+          confirmationUrl({ query }, plan),
           `Send ${counted(plan.count, 'signal')}`,
           payloadFields(visit, signal ?? ''),
           approvalFields('signal', visit, plan),
@@ -106,29 +110,28 @@ export async function signalsPage(visit: Visit): Promise<View> {
 export async function confirmSignals(visit: Visit, form: URLSearchParams): Promise<string> {
   const approval = approvalOf('signal', visit, form)
   const { signal } = addressOf(visit)
-  const payload = payloadOf(form)
-  const result = await visit.operations
-    .act(
-      {
-        action: 'signal',
-        ...readSelection(visit.query),
-        ...payload,
-        signal,
-        keepIfFailed: isChosen(visit.query, 'keepIfFailed'),
-      },
-      approval,
-    )
-    .catch(explainingSchema(visit, { ...payload, contract: signal }))
+  const keepIfFailed = isChosen(visit.query, 'keepIfFailed')
+  const request = { ...readSelection(visit.query), ...payloadOf(form), signal, keepIfFailed }
+  const result = await send(visit, request, approval)
   if (result.count === 0)
     throw new HttpError(409, 'These workflows have the signal already, or have ended. Nothing was changed.')
   return urlOf('audit', resultQuery('signal', result))
 }
 
+function send(
+  visit: Visit,
+  request: (SignalRequest | SignalSelection) & { body: string },
+  approval: ActionApproval,
+): Promise<ActionResult> {
+  const explain = explainingSchema(visit, { ...request, contract: request.signal })
+  return visit.operations.act({ action: 'signal', ...request }, approval).catch(explain)
+}
+
 /** The signal for which the first waiting workflow of a selection waits. */
 async function awaitedSignal(selection: MessageSelection, visit: Visit): Promise<string | undefined> {
-  const { items } = await visit.read(visit.operations.messages({ ...selection, limit: pageSize }))
+  const { items } = await visit.operations.messages({ ...selection, limit: pageSize })
   const waiting = items.find(({ message }) => message.step?.activity === 'signal')?.message
-  const details = waiting && (await visit.read(visit.operations.message('inbox', waiting.id)))
+  const details = waiting && (await visit.operations.message('inbox', waiting.id))
   return details?.steps?.flatMap(({ signals = [] }) => signals)[0]
 }
 
@@ -136,15 +139,14 @@ function payloadFields(visit: Visit, signal: string): Content {
   const version = visit.versionOf(signal)
   return [
     payloadField(8, 'Unless the console has this contract, only the JSON syntax is checked.'),
-    tag(
-      'label',
+    inputField(
       'Version of the contract',
-      element('input', { name: 'version', type: 'number', min: 1, required: true, value: version }),
-      detail(
+      { name: 'version', type: 'number', min: 1, required: true, value: version },
+      [
         version === undefined &&
           `This console does not have the contract. Enter the version with which the code defines ${signal}, such as 1. `,
         'A higher version than the workflow knows makes it wait for a deployment.',
-      ),
+      ],
     ),
     asTypedField(),
   ]

@@ -1,6 +1,5 @@
 /* The page before the plan of a rerun from a step. No button chooses that step, since a later step may have undone an earlier one. */
-import { button, card, notice, table, currentUrl } from '../ui/components.ts'
-import { tag } from '../ui/elements.ts'
+import { button, card, currentUrl, headedNotice, table } from '../ui/components.ts'
 import { parameterForm } from '../ui/plan.ts'
 import { withReadableTimes } from '../ui/words.ts'
 import type { View, Visit } from '../visit.ts'
@@ -17,26 +16,20 @@ const shownSteps = 50
 
 /** Lets the operator choose among the steps of the first selected workflow, or name another step. */
 export async function stepChoicePage(visit: Visit): Promise<View> {
-  const { operations, read } = visit
+  const { operations } = visit
   const query = new URLSearchParams(visit.query)
   query.set('page', 'rerun')
-  const { items } = await read(visit.operations.messages({ ...readSelection(query), limit: 100 }))
+  const { items } = await visit.operations.messages({ ...readSelection(query), limit: 100 })
   const first = items.find(({ message }) => message.step !== undefined) ?? items[0]
-  const details = first && (await read(operations.message('inbox', first.message.id)))
+  const details = first && (await operations.message('inbox', first.message.id))
   const steps = (details?.steps ?? []).filter(({ state }) => state !== 'unreceived').slice(0, shownSteps)
   return {
     heading: 'Rerun from a step',
     content: [
-      notice(
+      headedNotice(
         'warning',
-        tag(
-          'strong',
-          'Choose the first step to repeat. Earlier steps do not run again, and no effect is undone.',
-        ),
-        tag(
-          'p',
-          'If a later step has undone an earlier one, as by releasing reserved stock, a rerun from the failed step continues without that work. The manual explains the choice in the runbook “A provider is down”, and for other failures in “Redrive a failed workflow”.',
-        ),
+        'Choose the first step to repeat. Earlier steps do not run again, and no effect is undone.',
+        'If a later step has undone an earlier one, as by releasing reserved stock, a rerun from the failed step continues without that work. The manual explains the choice in the runbook “A provider is down”, and for other failures in “Redrive a failed workflow”.',
       ),
       card(
         items.length > 1 ? 'Steps of the first selected workflow' : 'Steps',

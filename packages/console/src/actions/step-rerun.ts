@@ -1,6 +1,17 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
+import { definedOptions } from '@litebus/core/internal'
 import type { PlannedStep, StepRerunRequest } from '@litebus/operations'
-import { button, buttons, card, link, table, urlOf, choiceButton } from '../ui/components.ts'
+import {
+  button,
+  buttons,
+  card,
+  choiceButton,
+  currentUrl,
+  link,
+  table,
+  urlOf,
+  type Query,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
@@ -113,17 +124,17 @@ export async function stepSubject(
 }
 
 /** Leads from the plan for one workflow to that for all of its contract with the same state, current step and failure code. */
-async function widenLink(
-  { query, operations, read }: Visit,
-  [id, other]: readonly string[] = [],
-): Promise<Content> {
+async function widenLink(visit: Visit, [id, other]: readonly string[] = []): Promise<Content> {
   const details =
-    id === undefined || other !== undefined ? undefined : await read(operations.message('inbox', id))
+    id === undefined || other !== undefined ? undefined : await visit.operations.message('inbox', id)
   if (details === undefined) return undefined
   const { contractName: contract, group, state, step, failures } = details.message
-  const target = new URLSearchParams(query)
-  for (const name of ['id', 'message', 'again']) target.delete(name)
   const filters = { contract, group, state, step: step?.name, error: failures.at(-1)?.code }
-  for (const [name, value] of Object.entries(filters)) if (value !== undefined) target.set(name, value)
-  return link(`?${target.toString()}`, `Plan this for all workflows of ${contract} in the same situation`)
+  const url = currentUrl(visit, {
+    id: undefined,
+    message: undefined,
+    again: undefined,
+    ...definedOptions<Query>(filters),
+  })
+  return link(url, `Plan this for all workflows of ${contract} in the same situation`)
 }

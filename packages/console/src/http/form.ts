@@ -1,3 +1,4 @@
+import type { Visit } from '../visit.ts'
 import { HttpError } from './errors.ts'
 
 /** The longest reason that the console writes to the audit. */
@@ -26,10 +27,11 @@ export async function readForm(request: Request, maxBodyBytes = 16_384): Promise
   }
 }
 
-/** The reason that every change needs. */
-export function reasonOf(form: URLSearchParams): string {
+/** Who makes a change, and the reason that every change needs. */
+export function signatureOf({ access }: Visit, form: URLSearchParams): { actor: string; reason: string } {
+  const { actor } = access
   const reason = form.get('reason')?.trim() ?? ''
-  if (reason !== '' && reason.length <= maxReasonLength && !reason.includes('\0')) return reason
+  if (reason !== '' && reason.length <= maxReasonLength && !reason.includes('\0')) return { actor, reason }
   throw new HttpError(
     400,
     `Give a reason of 1 to ${String(maxReasonLength)} characters. Nothing was changed.`,

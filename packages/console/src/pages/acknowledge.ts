@@ -1,5 +1,5 @@
 import type { Finding } from '@litebus/operations'
-import { reasonOf } from '../http/form.ts'
+import { signatureOf } from '../http/form.ts'
 import { actionForm, actionLink, buttons, card, reasonField, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import type { View, Visit } from '../visit.ts'
@@ -29,11 +29,6 @@ export function acknowledgePage(visit: Visit): View {
 }
 
 export async function acknowledge(visit: Visit, form: URLSearchParams): Promise<string> {
-  const { query, access } = visit
-  await visit.operations.acknowledge({
-    name: query.get('name') ?? '',
-    actor: access.actor,
-    reason: reasonOf(form),
-  })
+  await visit.operations.acknowledge({ name: visit.query.get('name') ?? '', ...signatureOf(visit, form) })
   return urlOf('stalls')
 }

@@ -12,7 +12,17 @@ import { nameOfEntry, describeLimits, describeEffects, totalOf } from '@litebus/
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/result.ts'
 import { readSelection } from '../actions/selection.ts'
-import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import {
+  badge,
+  card,
+  detail,
+  link,
+  linkToMessage,
+  pager,
+  relativeTime,
+  table,
+  urlOf,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { counted, formatTime, formatCount } from '../ui/format.ts'
@@ -53,12 +63,10 @@ export async function auditPage(visit: Visit): Promise<View> {
   const page = requestedPage(visit)
   const { from, before } = readSelection(visit.query)
   const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
-  const { items, next } = await visit.read(
-    visit.operations.auditTrail({
-      ...page,
-      ...definedOptions<AuditCriteria>({ from, before, action, actor }),
-    }),
-  )
+  const { items, next } = await visit.operations.auditTrail({
+    ...page,
+    ...definedOptions<AuditCriteria>({ from, before, action, actor }),
+  })
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
@@ -102,7 +110,7 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
       detail(
         count === 0
           ? 'No new job is recorded.'
-          : tag('code', link(urlOf('message', { axis: 'inbox', id: redriveId }), redriveId)),
+          : tag('code', linkToMessage({ axis: 'inbox', id: redriveId }, redriveId)),
       ),
     ]
   const url = runs.get(redriveId)?.url

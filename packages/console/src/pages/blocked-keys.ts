@@ -1,8 +1,8 @@
 import { definedOptions } from '@litebus/core/internal'
-import type { KeyCriteria, HeldKey, MessageSummary, Page } from '@litebus/operations'
+import type { KeyCriteria, MessageSummary } from '@litebus/operations'
 import { readActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
-import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
+import { card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { filterBar, isFiltered, noMatch, partialNotice } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
@@ -13,18 +13,12 @@ const filters = ['key', 'group', 'contract', 'tenant', 'error', 'from', 'before'
 const heldCursor = 'held-after'
 
 export async function blockedKeysPage(visit: Visit): Promise<View> {
-  const { operations, read } = visit
+  const { operations } = visit
   const { orderingKey, group, contract, tenant, error, from, before } = readSelection(visit.query)
   const criteria = definedOptions<KeyCriteria>({ orderingKey, group, contract, tenant, error, from, before })
   const [{ items, next }, held] = await Promise.all([
-    read(operations.blockedKeys({ ...criteria, ...requestedPage(visit) })),
-    partOf(
-      'The held keys',
-      read(operations.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then((page) =>
-        heldCard(page, visit),
-      ),
-      (content) => content,
-    ),
+    operations.blockedKeys({ ...criteria, ...requestedPage(visit) }),
+    partOf('The held keys', heldCard(criteria, visit)),
   ])
   const actionsOf = await readActions(
     visit,
@@ -47,7 +41,7 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
             Waiting: ({ blockedBy, waiting }) => countLink(blockedBy, waiting),
             'Dead letters': ({ blockedBy, deadLetters }) => countLink(blockedBy, deadLetters, 'parked'),
             Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
-            Action: ({ blockedBy }) => buttons(...actionsOf(blockedBy)),
+            Action: ({ blockedBy }) => actionsOf(blockedBy),
           },
           { oneLine: 'Failure' },
         ),
@@ -58,7 +52,8 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
   }
 }
 
-async function heldCard(page: Page<HeldKey>, visit: Visit): Promise<Content> {
+async function heldCard(criteria: KeyCriteria, visit: Visit): Promise<Content> {
+  const page = await visit.operations.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })
   const { items, next } = page
   const actionsOf = await readActions(
     visit,
@@ -75,7 +70,7 @@ async function heldCard(page: Page<HeldKey>, visit: Visit): Promise<Content> {
         'Held by': ({ message }) => messageLink(message),
         State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
         Waiting: ({ message, waiting }) => countLink(message, waiting),
-        Action: ({ message }) => buttons(...actionsOf(message)),
+        Action: ({ message }) => actionsOf(message),
       },
     ),
     pager(visit, next, heldCursor),

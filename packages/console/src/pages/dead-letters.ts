@@ -11,9 +11,7 @@ const countOf = (groups: readonly DeadLetterGroup[]): number =>
   groups.reduce((sum, { count }) => sum + count, 0)
 
 export async function deadLettersPage(visit: Visit): Promise<View> {
-  const { groups, unread, notes } = await visit.read(
-    visit.operations.deadLetters.groups({ places: ['inbox', 'outbox'] }),
-  )
+  const { groups, unread, notes } = await visit.operations.deadLetters.groups({ places: ['inbox', 'outbox'] })
   // A store that cannot be read must not look like an empty one.
   if (unread.length > 0) throw new Error(notes.join('; '))
   const { items, next } = slicePage(visit, groups)

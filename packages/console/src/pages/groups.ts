@@ -17,11 +17,12 @@ import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatDuration, formatElapsed, formatEstimate } from '../ui/format.ts'
 import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
-import { endHoldLink, groupState, pauseLink } from './workers.ts'
+import { changeLink } from './pause.ts'
+import { groupState, pauseLink } from './workers.ts'
 
 export async function groupsPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
-  const groups = await visit.read(visit.operations.groups(axis))
+  const groups = await visit.operations.groups(axis)
   const { items, next } = slicePage(visit, groups)
   return {
     heading: 'Groups',
@@ -101,7 +102,7 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
       axis === 'inbox' &&
       buttons(
         pauseLink(visit, one),
-        one.heldUntil && !one.pause && endHoldLink(visit, one.group),
+        one.heldUntil && !one.pause && changeLink(visit, 'resume', one.group, 'End the hold…'),
         limitLinks(visit, one.group, one),
       ),
   })

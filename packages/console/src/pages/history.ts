@@ -17,15 +17,13 @@ export async function historyPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
   const { ids, group, contract, error, from, before } = readSelection(visit.query)
   const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
-  const [points, failures] = await visit.read(
-    Promise.all([
-      operations.history({ axis, windowMs, ...(group !== undefined && { group }) }),
-      operations.pastFailures(axis, {
-        ...requestedPage(visit),
-        ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
-      }),
-    ]),
-  )
+  const [points, failures] = await Promise.all([
+    operations.history({ axis, windowMs, ...(group !== undefined && { group }) }),
+    operations.pastFailures(axis, {
+      ...requestedPage(visit),
+      ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
+    }),
+  ])
   const total = (field: 'succeeded' | 'deadLettered'): number =>
     points.reduce((sum, point) => sum + point[field], 0)
   return {

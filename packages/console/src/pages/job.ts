@@ -24,7 +24,7 @@ export async function jobSection(
     )
   if (!visit.access.permissions.includes('payloads'))
     return notice('info', 'Its progress, output and result need the permission for payloads.')
-  const { progress, result, output } = (await visit.read(visit.operations.payload(axis, id))) ?? {}
+  const { progress, result, output } = (await visit.operations.payload(axis, id)) ?? {}
   const shown = (heading: string, text: string | undefined): Content =>
     text &&
     card(

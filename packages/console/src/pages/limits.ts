@@ -1,7 +1,7 @@
 import type { LimitOverride, LimitPatch, LimitRequest, LimitStatus } from '@litebus/operations'
 import { describeLimits } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
-import { reasonOf } from '../http/form.ts'
+import { signatureOf } from '../http/form.ts'
 import {
   actionForm,
   actionLink,
@@ -10,11 +10,12 @@ import {
   card,
   detail,
   facts,
+  inputField,
   reasonField,
   relativeTime,
   urlOf,
 } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import type { View, Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
@@ -95,7 +96,7 @@ async function formPage(
   form: (group: string, override: LimitOverride) => Content,
 ): Promise<View> {
   const group = visit.query.get('group') ?? ''
-  const status = await visit.read(visit.operations.limits(group))
+  const status = await visit.operations.limits(group)
   return {
     heading,
     section: 'groups',
@@ -108,18 +109,13 @@ async function formPage(
 }
 
 function field(name: Field, value: number | false | undefined, hint?: string): Content {
-  return tag(
-    'label',
-    labels[name],
-    element('input', { name, value: value === false ? 'none' : value, autocomplete: 'off' }),
-    hint && detail(hint),
-  )
+  return inputField(labels[name], { name, value: value === false ? 'none' : value }, hint)
 }
 
 export async function changeLimits(visit: Visit, form: URLSearchParams): Promise<string> {
   const request = requestOf(visit, form)
   const patch = patchOf(form)
-  const { rateLimit } = (await visit.read(visit.operations.limits(request.group))).limitChange?.override ?? {}
+  const { rateLimit } = (await visit.operations.limits(request.group)).limitChange?.override ?? {}
   const seconds = form.get('seconds')?.trim()
   if (patch.rateLimit === null && seconds && Number(seconds) !== secondsOf(rateLimit))
     throw new HttpError(
@@ -135,8 +131,8 @@ export async function resetLimits(visit: Visit, form: URLSearchParams): Promise<
   return urlOf('groups')
 }
 
-function requestOf({ query, access }: Visit, form: URLSearchParams): LimitRequest {
-  return { group: query.get('group') ?? '', actor: access.actor, reason: reasonOf(form) }
+function requestOf(visit: Visit, form: URLSearchParams): LimitRequest {
+  return { group: visit.query.get('group') ?? '', ...signatureOf(visit, form) }
 }
 
 /** An empty field returns to the value in the code, and a missing one changes nothing. */

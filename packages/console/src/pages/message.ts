@@ -8,7 +8,6 @@ import { HttpError } from '../http/errors.ts'
 import {
   badge,
   button,
-  buttons,
   card,
   detail,
   facts,
@@ -42,9 +41,15 @@ const tones: Record<WaitReason['code'], Tone> = {
   queued: 'info',
 }
 
+const ends = {
+  cancelled: { tone: 'info', title: 'Cancelled' },
+  parked: { tone: 'bad', title: 'Became a dead letter' },
+  succeeded: { tone: 'good', title: 'Succeeded' },
+} as const
+
 export async function messagePage(visit: Visit): Promise<View> {
-  const { operations, query, access, read } = visit
-  const details = await read(operations.message(storeOf(query.get('axis')), query.get('id') ?? ''))
+  const { operations, query, access } = visit
+  const details = await operations.message(storeOf(query.get('axis')), query.get('id') ?? '')
   if (details === undefined)
     throw new HttpError(404, 'This message does not exist. It may have been purged, or deleted by retention.')
   const { message, reason, caused, job } = details
@@ -100,18 +105,12 @@ async function blocker(message: MessageSummary, visit: Visit): Promise<Content> 
   const actionsOf = await readActions(visit, [message])
   return [
     facts({ 'Waits for': messageLink(message), 'Last failure': lastFailure(message) }),
-    buttons(...actionsOf(message)),
+    actionsOf(message),
   ]
 }
 
-function properties({
-  message,
-  causedBy,
-  isCleaningUp,
-  timing,
-  rerun,
-  actions = [],
-}: MessageDetails): Content {
+function properties(details: MessageDetails): Content {
+  const { message, causedBy, isCleaningUp, timing, rerun, actions = [] } = details
   return facts({
     Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
     Waited: timing && formatElapsed(timing.waitMs),
@@ -162,11 +161,10 @@ function timeline(
     if (code !== cancelledByOperator.code)
       events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })
   for (const past of pastFailures)
-    events.push(
-      past.failures.at(-1)?.code === cancelledByOperator.code
-        ? { at: past.at, tone: 'info', title: 'Cancelled' }
-        : { at: past.at, tone: 'bad', title: 'Became a dead letter' },
-    )
+    events.push({
+      at: past.at,
+      ...ends[past.failures.at(-1)?.code === cancelledByOperator.code ? 'cancelled' : 'parked'],
+    })
   for (const { at, actor, reason, ...entry } of actions)
     events.push({ at, tone: 'info', title: `${labelOf(nameOfEntry(entry))} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
@@ -179,15 +177,12 @@ function timeline(
   }
   if (dueAt !== undefined && dueAt.getTime() > visit.now)
     events.push({ at: dueAt, tone: 'info', title: 'Due' })
-  if (endedAt !== undefined) {
-    events.push(
-      message.outcome === 'cancelled' || job?.isCancelled === true
-        ? { at: endedAt, tone: 'info', title: 'Cancelled' }
-        : state === 'parked'
-          ? { at: endedAt, tone: 'bad', title: 'Became a dead letter' }
-          : { at: endedAt, tone: 'good', title: 'Succeeded' },
-    )
-  }
+  const isCancelled = message.outcome === 'cancelled' || job?.isCancelled === true
+  if (endedAt !== undefined)
+    events.push({
+      at: endedAt,
+      ...ends[isCancelled ? 'cancelled' : state === 'parked' ? state : 'succeeded'],
+    })
   return tag(
     'ol.timeline',
     events

@@ -1,5 +1,5 @@
 import { isUuid, contractScope, sendersKeyOf } from '@litebus/core/internal'
-import { describeNote, type MessageSelection, type WorkCount } from '@litebus/operations'
+import { describeNote, type MessageSelection } from '@litebus/operations'
 import { noteOnGaps, findNearby } from '@litebus/operations/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl, type Filters, isOfUnfinished } from '../actions/selection.ts'
@@ -63,22 +63,16 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   if (text !== null) return { location: selectionUrl(page, await narrowed(selection, text.trim(), visit)) }
   const by = dimensions.find((one) => one === visit.query.get('by'))
   const [listed, counts] = await Promise.all([
-    visit.read(operations.messages({ ...selection, ...requestedPage(visit) })),
-    by &&
-      partOf('The counts', visit.read(operations.counts(by, selection)), (found) =>
-        countLinks(page, found, by, selection),
-      ),
+    operations.messages({ ...selection, ...requestedPage(visit) }),
+    by && partOf('The counts', countLinks(page, by, selection, visit)),
   ])
   const { items, next, coverage } = listed
   const nearby =
-    items.length === 0 && next === undefined
-      ? await visit.read(findNearby(operations, selection)).catch(() => [])
-      : []
+    items.length === 0 && next === undefined ? await findNearby(operations, selection).catch(() => []) : []
   const isNewestFirst =
-    selection.state === 'succeeded' ||
-    selection.outcome === 'succeeded' ||
-    selection.outcome === 'succeededAfterCancel' ||
-    (selection.handledFrom ?? selection.handledBefore) !== undefined
+    [selection.state, selection.outcome].some(
+      (one) => one === 'succeeded' || one === 'succeededAfterCancel',
+    ) || (selection.handledFrom ?? selection.handledBefore) !== undefined
   const search = element('input', {
     type: 'search',
     name: 'find',
@@ -140,18 +134,18 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
  */
 async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
   if (text === '') return selection
-  const { operations, read } = visit
+  const { operations } = visit
   const byId = isUuid(text.toLowerCase()) ? [{ ids: [text.toLowerCase()] }] : []
   for (const candidate of [
     ...byId,
     ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
   ]) {
-    const { items } = await read(operations.messages({ ...selection, ...candidate, limit: 1 }))
+    const { items } = await operations.messages({ ...selection, ...candidate, limit: 1 })
     if (items.length > 0) return { ...selection, ...candidate }
   }
   const [shown] = await findByShortId(visit, text, [selection])
   if (shown !== undefined) return { ...selection, ids: [shown.id] }
-  const other = (await read(operations.find(text, { allTenants: true }))).items.find(
+  const other = (await operations.find(text, { allTenants: true })).items.find(
     ({ axis }) => axis === selection.axis,
   )
   const values = other && {
@@ -163,12 +157,13 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
   return { ...selection, ...(field === undefined ? (byId[0] ?? { orderingKey: text }) : { [field]: text }) }
 }
 
-function countLinks(
+async function countLinks(
   page: string,
-  counts: readonly WorkCount[],
   by: (typeof dimensions)[number],
   selection: MessageSelection,
-): Content {
+  visit: Visit,
+): Promise<Content> {
+  const counts = await visit.operations.counts(by, selection)
   const labelOf = (name: string): Content =>
     by === 'state' ? stateLabel(name as MessageSelection['state']) : name || tag('em', 'none')
   return [

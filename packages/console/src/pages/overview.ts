@@ -1,5 +1,5 @@
 import { exactlyCounted } from '@litebus/core/internal'
-import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
+import type { ActivityPoint, MessageSelection, Overview } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
 import { activityCharts, chosenWindow, countCancelled, hasActivity } from '../ui/activity.ts'
 import {
@@ -9,6 +9,7 @@ import {
   link,
   linkedStat,
   notice,
+  partOf,
   stat,
   table,
   unavailable,
@@ -23,21 +24,23 @@ import { stallNotice } from './stalls.ts'
 
 const maxStalls = 3
 
+const failedOf = ({ parked, cancelled = 0 }: Overview['inbox']): number => parked - cancelled
+
 /** Counts and charts. They are read separately, so that one slow query does not hide the rest. */
 export async function overviewPage(visit: Visit): Promise<View> {
-  const { operations, read } = visit
+  const { operations } = visit
   const { windowMs, links } = chosenWindow(visit, [5, 60, 360, 1440], 60)
   // The stored history is too coarse for a few minutes, and it is empty if no bus has run.
   const points = async (axis: 'inbox' | 'outbox'): Promise<readonly ActivityPoint[]> => {
     const stored = windowMs < 3_600_000 ? [] : await operations.history({ axis, windowMs })
     return hasActivity(stored) ? stored : operations.activity(axis, windowMs)
   }
-  const [overview, inbox, outbox, stalls, problems] = await Promise.allSettled([
-    read(operations.overview()),
-    read(points('inbox')),
-    read(points('outbox')),
-    read(operations.stalls()),
-    problemsOf(visit, visit),
+  const problems = partOf('The checks', problemsOf(visit, visit).then(problemBanner))
+  const stalls = partOf('The stalls', firstStalls(visit))
+  const [overview, inbox, outbox] = await Promise.allSettled([
+    operations.overview(),
+    points('inbox'),
+    points('outbox'),
   ])
   if (overview.status === 'rejected' && inbox.status === 'rejected' && outbox.status === 'rejected')
     throw overview.reason
@@ -59,15 +62,11 @@ export async function overviewPage(visit: Visit): Promise<View> {
     refreshMs,
     tools: links,
     content: [
-      problems.status === 'fulfilled'
-        ? problemBanner(problems.value)
-        : unavailable('The checks', problems.reason),
+      await problems,
       overview.status === 'fulfilled'
         ? alerts(overview.value, visit)
         : unavailable('The counts', overview.reason),
-      stalls.status === 'fulfilled'
-        ? firstStalls(stalls.value, visit)
-        : unavailable('The stalls', stalls.reason),
+      await stalls,
       store('Inbox', 'inbox', inbox),
       store('Outbox', 'outbox', outbox),
       overview.status === 'fulfilled' && partitionCard(overview.value),
@@ -92,7 +91,6 @@ function partitionCard({ partitions, unavailablePartitions = [] }: Overview): Co
     const sum = counts && counts.awaiting + counts.leased + counts.retryScheduled
     return counts?.isEstimate ? formatEstimate(sum ?? 0, true) : sum
   }
-  const failed = ({ parked, cancelled = 0 }: Overview['inbox']): number => parked - cancelled
   return card(
     'Partitions',
     table(rows, '', {
@@ -100,13 +98,14 @@ function partitionCard({ partitions, unavailablePartitions = [] }: Overview): Co
       State: ({ inbox }) => (inbox ? badge('good', 'Available') : badge('bad', 'Unavailable')),
       'Unfinished in inbox': ({ inbox }) => unfinished(inbox),
       'Unfinished in outbox': ({ outbox }) => unfinished(outbox),
-      'Dead letters': ({ inbox, outbox }) => inbox && outbox && failed(inbox) + failed(outbox),
+      'Dead letters': ({ inbox, outbox }) => inbox && outbox && failedOf(inbox) + failedOf(outbox),
     }),
   )
 }
 
 /** A pause has a notice of its own. */
-function firstStalls(stalls: readonly Stall[], visit: Visit): Content {
+async function firstStalls(visit: Visit): Promise<Content> {
+  const stalls = await visit.operations.stalls()
   const others = stalls.filter(({ cause }) => cause !== 'paused')
   return [
     others.slice(0, maxStalls).map((stall) => stallNotice(stall, visit)),
@@ -127,16 +126,8 @@ function cancelledStat(
 
 /** The counts of a store, each leading to its list. `ofPeriod` replaces the count of the cancelled messages that are kept as dead letters. */
 export function storeCounts(axis: 'inbox' | 'outbox', overview: Overview, ofPeriod?: Content): Content {
-  const {
-    awaiting,
-    leased,
-    retryScheduled,
-    oldestDueAgeMs,
-    parked,
-    cancelled = 0,
-    keysBlocked,
-    isEstimate,
-  } = overview[axis]
+  const { awaiting, leased, retryScheduled, oldestDueAgeMs, cancelled = 0, isEstimate } = overview[axis]
+  const failed = failedOf(overview[axis])
   const listed = (label: string, value: number | string, state?: MessageSelection['state']): Content =>
     linkedStat(label, value, selectionUrl('messages', { axis, state }))
   return tag(
@@ -154,14 +145,12 @@ export function storeCounts(axis: 'inbox' | 'outbox', overview: Overview, ofPeri
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat(
       'Dead letters',
-      isEstimate && parked - cancelled > exactlyCounted
-        ? formatEstimate(parked - cancelled, true)
-        : parked - cancelled,
+      isEstimate && failed > exactlyCounted ? formatEstimate(failed, true) : failed,
       urlOf('dead-letters'),
     ),
     ofPeriod ??
       (cancelled > 0 &&
         linkedStat('Cancelled', cancelled, urlOf('messages', { axis, state: 'parked', why: 'cancelled' }))),
-    stat('Blocked keys', keysBlocked, urlOf('blocked-keys')),
+    stat('Blocked keys', overview[axis].keysBlocked, urlOf('blocked-keys')),
   )
 }

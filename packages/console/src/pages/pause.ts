@@ -1,7 +1,7 @@
 import type { ControlChange } from '@litebus/operations'
 import { contractOfScope, describeReach } from '@litebus/core/internal'
 import { requirePermissions, type Permissions } from '../http/access.ts'
-import { reasonOf } from '../http/form.ts'
+import { signatureOf } from '../http/form.ts'
 import {
   actionForm,
   actionLink,
@@ -113,8 +113,7 @@ export async function changePause(change: Change, visit: Visit, form: URLSearchP
   await visit.operations[change]({
     ...(group !== undefined && { group }),
     publishing: publishingOf(change, visit),
-    actor: visit.access.actor,
-    reason: reasonOf(form),
+    ...signatureOf(visit, form),
   })
   return urlOf('workers')
 }

@@ -38,18 +38,12 @@ export function payloadStartSource(items: readonly ExplainedMessage[]): Content 
   )
   const [first] = readable
   const ids = readable.map(({ message }) => message.id).join(' ')
-  return (
-    first &&
-    slotSource(
-      `?${new URLSearchParams({ slots: 'payload-starts', axis: first.message.axis, ids }).toString()}`,
-      'payloads',
-    )
-  )
+  return first && payloadSource({ slots: 'payload-starts', axis: first.message.axis, ids })
 }
 
-export async function payloadStartSlots({ query, operations, read }: Visit): Promise<Slots> {
+export async function payloadStartSlots({ query, operations }: Visit): Promise<Slots> {
   const axis = storeOf(query.get('axis'))
-  const starts = await read(operations.payloadStarts(axis, query.get('ids')?.split(' ') ?? []))
+  const starts = await operations.payloadStarts(axis, query.get('ids')?.split(' ') ?? [])
   return new Map(
     starts.map((start) => [
       nameOf(start),
@@ -76,19 +70,19 @@ function excerptOf(bytes: Uint8Array): Content {
 
 /** The place of the whole payload on the page of a message. */
 export function payloadSection({ axis, id }: MessageSummary): Content {
-  return tag(
-    'div.payload',
-    slot('div', 'payload'),
-    slotSource(`?${new URLSearchParams({ slots: 'payload', axis, id }).toString()}`, 'payloads'),
-  )
+  return tag('div.payload', slot('div', 'payload'), payloadSource({ slots: 'payload', axis, id }))
+}
+
+function payloadSource(query: Record<string, string>): Content {
+  return slotSource(`?${new URLSearchParams(query).toString()}`, 'payloads')
 }
 
 export async function payloadSlot(visit: Visit): Promise<Slots> {
-  const { query, operations, read } = visit
+  const { query, operations } = visit
   const [axis, id] = [storeOf(query.get('axis')), query.get('id') ?? '']
-  const { items } = await read(visit.operations.messages({ axis, ids: [id] }))
+  const { items } = await visit.operations.messages({ axis, ids: [id] })
   if (items.some(({ encryptionKey }) => encryptionKey !== undefined))
     return new Map([['payload', card('Payload', tag('p', closed(axis, id)))]])
-  const payload = await read(operations.payload(axis, id))
+  const payload = await operations.payload(axis, id)
   return new Map([['payload', payload && bodyCard('Payload', payload.body)]])
 }

@@ -7,15 +7,13 @@ import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { View, Visit } from '../visit.ts'
 import { storeOf } from '../actions/selection.ts'
 
-/** Reads the payload that the URL names. */
-export async function readPayload({
-  operations,
-  query,
-  read,
-}: Visit): Promise<MessagePayload & { axis: 'inbox' | 'outbox'; id: string }> {
-  const axis = storeOf(query.get('axis'))
-  const id = query.get('id') ?? ''
-  const payload = await read(operations.payload(axis, id))
+/** Reads a payload, by default the one that the URL names. */
+export async function readPayload(
+  { operations, query }: Visit,
+  axis: 'inbox' | 'outbox' = storeOf(query.get('axis')),
+  id: string = query.get('id') ?? '',
+): Promise<MessagePayload & { axis: 'inbox' | 'outbox'; id: string }> {
+  const payload = await operations.payload(axis, id)
   if (payload === undefined)
     throw new HttpError(404, 'This payload does not exist. Retention or an erasure may have deleted it.')
   return { ...payload, axis, id }

@@ -37,7 +37,7 @@ const statusBadge = ({ status, isStuck }: SagaSummary): Content =>
     : badge(statuses[status][0], statuses[status][1])
 
 export async function sagasPage(visit: Visit): Promise<View> {
-  const { query, read } = visit
+  const { query } = visit
   const key = query.get('q')?.trim() ? String(query.get('q')) : undefined
   const { tenant, encryptionKey } = readSelection(query)
   const status =
@@ -45,13 +45,11 @@ export async function sagasPage(visit: Visit): Promise<View> {
     ((key ?? encryptionKey) === undefined ? 'running' : undefined)
   const show = query.get('show') === 'stuck' ? 'stuck' : 'all'
   const search = (wanted: string | undefined) =>
-    read(
-      visit.operations.sagas({
-        ...requestedPage(visit),
-        ...definedOptions<SagaCriteria>({ key: wanted, tenant, encryptionKey, status }),
-        stuck: show === 'stuck',
-      }),
-    )
+    visit.operations.sagas({
+      ...requestedPage(visit),
+      ...definedOptions<SagaCriteria>({ key: wanted, tenant, encryptionKey, status }),
+      stuck: show === 'stuck',
+    })
   // A key may end with a space, so a pasted one is trimmed only if it matches nothing as it is.
   const exact = await search(key)
   const page = exact.items.length > 0 || key === key?.trim() ? exact : await search(key?.trim())
@@ -85,11 +83,11 @@ export async function sagasPage(visit: Visit): Promise<View> {
 export async function sagaPage(visit: Visit): Promise<View> {
   const { saga = '', key = '', tenant } = Object.fromEntries(visit.query)
   const selection = { saga, key, tenant }
-  const instance = await visit.read(visit.operations.saga(selection))
+  const instance = await visit.operations.saga(selection)
   if (instance === undefined)
     throw new HttpError(404, 'This instance does not exist. Retention may have deleted it.')
   const maySeeState = visit.access.permissions.includes('payloads')
-  const state = maySeeState ? await visit.read(visit.operations.sagaState(selection)) : undefined
+  const state = maySeeState ? await visit.operations.sagaState(selection) : undefined
   return {
     heading: `Saga ${saga}`,
     section: 'sagas',

@@ -8,6 +8,7 @@ import {
   card,
   detail,
   link,
+  linkToMessage,
   pager,
   relativeTime,
   table,
@@ -32,27 +33,20 @@ const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }
 }
 
 export async function schedulesPage(visit: Visit): Promise<View> {
-  const { operations, query, read } = visit
+  const { operations, query } = visit
   const key = query.get('q') || undefined
   const { contract, tenant, encryptionKey, from, before } = readSelection(query)
+  const criteria = definedOptions<TimerCriteria>({ contract, tenant, encryptionKey, from, before })
   // An index finds a whole key. A part of one is looked for page by page.
-  const isWhole = key === undefined || (await read(operations.timers({ key, limit: 1 }))).items.length > 0
-  const [schedules, timers] = await read(
-    Promise.all([
-      operations.scheduleStates(requestedPage(visit, cursor)),
-      operations.timers({
-        ...requestedPage(visit),
-        ...definedOptions<TimerCriteria>({
-          ...(isWhole ? { key } : { keyContains: key.trim() }),
-          contract,
-          tenant,
-          encryptionKey,
-          from,
-          before,
-        }),
-      }),
-    ]),
-  )
+  const isWhole = key === undefined || (await operations.timers({ key, limit: 1 })).items.length > 0
+  const [schedules, timers] = await Promise.all([
+    operations.scheduleStates(requestedPage(visit, cursor)),
+    operations.timers({
+      ...requestedPage(visit),
+      ...criteria,
+      ...(key && (isWhole ? { key } : { keyContains: key.trim() })),
+    }),
+  ])
   return {
     heading: 'Schedules and timers',
     refreshMs,
@@ -71,10 +65,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
           'Last tick': ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
           'Last message': ({ last }) =>
             last && [
-              link(
-                urlOf('message', { axis: last.message.axis, id: last.message.id }),
-                last.message.contractName,
-              ),
+              linkToMessage(last.message, last.message.contractName),
               ' ',
               stateBadge(last.message, last.reason),
               reasonText(last.reason),
@@ -94,9 +85,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
           timers.items,
           isFiltered(visit, filters)
             ? noMatch(timers.next, 'No pending timer matches.')
-            : key === undefined
-              ? 'No pending timers.'
-              : 'No pending timer has this key.',
+            : 'No pending timers.',
         ),
         key !== undefined && link(urlOf('search', { q: key }), 'Find the messages of its fired timers'),
         pager(visit, timers.next),

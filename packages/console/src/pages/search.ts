@@ -1,5 +1,5 @@
-import type { FindRequest, Operations, MessageSelection } from '@litebus/operations'
-import { followMessage, type Trail } from '@litebus/operations/internal'
+import type { FindRequest, MessageSelection } from '@litebus/operations'
+import { followMessage } from '@litebus/operations/internal'
 import { card, currentUrl, empty, link, notice, pager, partOf, detail } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { messageTable } from '../ui/messages.ts'
@@ -23,9 +23,10 @@ export async function searchPage(visit: Visit): Promise<View> {
   const search = query.get('q') ?? ''
   if (search.trim() === '') return { heading: 'Search', content: card('Messages', empty(hint)) }
   const own = ownMatches(search, visit)
+  const byName = Object.fromEntries(services.map((one) => [one.name ?? '', one.operations]))
   const [matches, trail] = await Promise.all([
-    services.length > 1 ? partOf(`The service ${name}`, own, (content) => content) : own,
-    query.has('caused') || query.has('after') ? undefined : follow(search, visit),
+    services.length > 1 ? partOf(`The service ${name}`, own) : own,
+    query.has('caused') || query.has('after') ? undefined : followMessage(byName, search, tenantsOf(visit)),
   ])
   const { steps = [], unavailable = [] } = trail ?? {}
   const addsToList =
@@ -48,14 +49,12 @@ export async function searchPage(visit: Visit): Promise<View> {
 }
 
 async function ownMatches(search: string, visit: Visit): Promise<Content> {
-  const { operations, query, read, name } = visit
+  const { operations, query, name } = visit
   const by = query.has('caused') ? (['causationId'] as const) : undefined
-  const [found, timers] = await read(
-    Promise.all([
-      operations.find(search, { ...requestedPage(visit), ...tenantsOf(visit), by }),
-      operations.timers({ key: search, limit: pageSize }),
-    ]),
-  )
+  const [found, timers] = await Promise.all([
+    operations.find(search, { ...requestedPage(visit), ...tenantsOf(visit), by }),
+    operations.timers({ key: search, limit: pageSize }),
+  ])
   const isShort = found.items.length === 0 && by === undefined && isShortId(search.trim())
   const items = isShort ? await findByShortId(visit, search.trim(), allLists) : found.items
   return [
@@ -88,14 +87,4 @@ function narrowedNotice(visit: Visit): Content {
     'The idempotency keys of other tenants were not searched, because the text matches another field. ',
     link(currentUrl(visit, { tenants: 'all', after: undefined }), 'Search all tenants'),
   )
-}
-
-/** Each search has its own time limit, so that a service that does not answer is left out. */
-function follow(search: string, visit: Visit): Promise<Trail> {
-  const { services, read } = visit
-  const finders = services.map(({ name = '', operations }): [string, Pick<Operations, 'find'>] => [
-    name,
-    { find: (text, request) => read(operations.find(text, request)) },
-  ])
-  return followMessage(Object.fromEntries(finders), search, tenantsOf(visit))
 }

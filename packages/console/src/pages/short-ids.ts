@@ -12,14 +12,13 @@ export function isShortId(text: string): boolean {
 
 /** Finds the messages that the first pages of some lists show with this end of their id. */
 export async function findByShortId(
-  { operations, read }: Visit,
+  { operations }: Visit,
   text: string,
   lists: readonly MessageSelection[],
 ): Promise<MessageSummary[]> {
   const found: MessageSummary[] = []
   for (const selection of isShortId(text) ? lists : [])
-    for (const { message } of (await read(operations.messages({ ...selection, limit: examinedForShortId })))
-      .items)
+    for (const { message } of (await operations.messages({ ...selection, limit: examinedForShortId })).items)
       if (shortId(message.id) === text.toLowerCase()) found.push(message)
   return found
 }

@@ -10,24 +10,20 @@ import { alarmLinks } from './acknowledge.ts'
 
 /** The stalled work, and what else `doctor` finds. */
 export async function stallsPage(visit: Visit): Promise<View> {
-  const { operations } = visit
   const doctor = problemsOf(visit, visit, 0)
-  const [stalls] = await Promise.all([visit.read(operations.stalls()), Promise.allSettled([doctor])])
+  const [stalls] = await Promise.all([visit.operations.stalls(), Promise.allSettled([doctor])])
   const { items, next } = slicePage(visit, stalls)
   // The text of a problem can change between two reads.
   const remedies = new Set(stalls.map(({ remedy }) => remedy))
-  const checks = await partOf('The checks', doctor, (findings) =>
-    table(
-      findings.filter(({ remedy }) => !remedies.has(remedy)),
-      'No other problems found.',
-      {
-        Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
-        Problem: ({ problem }) => withReadableTimes(problem),
-        Remedy: ({ remedy }) => remedy.split('\n').map((line) => tag('div', line)),
-        Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
-      },
-    ),
-  )
+  const checks = doctor.then((findings) => {
+    const others = findings.filter(({ remedy }) => !remedies.has(remedy))
+    return table(others, 'No other problems found.', {
+      Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
+      Problem: ({ problem }) => withReadableTimes(problem),
+      Remedy: ({ remedy }) => remedy.split('\n').map((line) => tag('div', line)),
+      Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
+    })
+  })
   return {
     heading: 'Problems',
     refreshMs: 6 * refreshMs,
@@ -37,7 +33,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
         stalls.length === 0 ? empty('Nothing is stalled.') : items.map((stall) => stallNotice(stall, visit)),
         pager(visit, next),
       ),
-      card('Checks of the installation', checks),
+      card('Checks of the installation', await partOf('The checks', checks)),
     ],
   }
 }

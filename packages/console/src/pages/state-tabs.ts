@@ -28,8 +28,8 @@ function tabsOf(selection: MessageSelection): Tab[] {
       ...selection,
       ...stateless,
       ...(filters.state !== 'succeeded' && timeless),
-      // Only dead letters have a cause.
-      ...(filters.state !== 'parked' && { cause: undefined }),
+      // Only dead letters and cancelled messages have a cause.
+      ...(filters.state !== 'parked' && filters.outcome !== 'cancelled' && { cause: undefined }),
       ...filters,
     }),
   })
@@ -68,7 +68,7 @@ export function stateTabs(page: string, selection: MessageSelection, listed: Bou
 }
 
 /** Counts one tab after another, which leaves the other connections to the lists. */
-export async function tabCountSlots({ query, operations, read }: Visit): Promise<Slots> {
+export async function tabCountSlots({ query, operations }: Visit): Promise<Slots> {
   const selection = readSelection(query)
   const listed = Math.max(0, Math.trunc(Number(query.get('exactly') ?? query.get('at-least'))) || 0)
   const end = performance.now() + budgetMs
@@ -77,7 +77,7 @@ export async function tabCountSlots({ query, operations, read }: Visit): Promise
     // The list may have found rows that a bounded count does not reach.
     const isListed = selectionUrl('', own) === selectionUrl('', selection)
     const known = { count: isListed ? listed : 0, isExact: isListed && query.has('exactly') }
-    const found = known.isExact || performance.now() > end ? known : await read(operations.count(own))
+    const found = known.isExact || performance.now() > end ? known : await operations.count(own)
     slots.set(`count ${label}`, countLabel(found.isExact || found.count > known.count ? found : known))
   }
   return slots

@@ -4,9 +4,9 @@ import type { View, Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
 
 /** Shows what one step has stored. */
-export async function stepValuePage({ query, operations, read }: Visit): Promise<View> {
+export async function stepValuePage({ query, operations }: Visit): Promise<View> {
   const id = query.get('id') ?? ''
-  const value = (await read(operations.stepValues(id))).find(({ step }) => step === query.get('step'))
+  const value = (await operations.stepValues(id)).find(({ step }) => step === query.get('step'))
   if (value === undefined)
     throw new HttpError(404, 'This step has no value. Retention or an erasure may have deleted it.')
   return {

@@ -1,7 +1,16 @@
 import type { MessageDetails, MessageSummary, StepSummary, MessageAction } from '@litebus/operations'
 import { mayPerform } from '../actions/links.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
-import { buttons, card, detail, link, unavailable, urlOf, type Tone } from '../ui/components.ts'
+import {
+  buttons,
+  card,
+  detail,
+  link,
+  linkToMessage,
+  unavailable,
+  urlOf,
+  type Tone,
+} from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatElapsed, formatTime } from '../ui/format.ts'
 import { stateBadge, unknownHandlerName } from '../ui/messages.ts'
@@ -32,9 +41,7 @@ export async function stepsSection(
 ): Promise<Content> {
   if (steps === undefined) return undefined
   const hasValues = visit.access.permissions.includes('payloads') && steps.some(({ hasValue }) => hasValue)
-  const [stored] = await Promise.allSettled([
-    hasValues ? visit.read(visit.operations.stepValues(message.id)) : [],
-  ])
+  const [stored] = await Promise.allSettled([hasValues ? visit.operations.stepValues(message.id) : []])
   const values = new Map(
     stored.status === 'fulfilled' ? stored.value.map(({ step, text }) => [step, text]) : [],
   )
@@ -60,13 +67,8 @@ export async function stepsSection(
       ]
     if (!shown.has(steps[index - 1] ?? step)) return undefined
     const omitted = steps.slice(index).findIndex((one) => shown.has(one))
-    return tag(
-      'li',
-      link(
-        urlOf('message', { axis: message.axis, id: message.id, 'all-steps': '' }),
-        `Show ${counted(omitted, 'more step')}`,
-      ),
-    )
+    const url = urlOf('message', { axis: message.axis, id: message.id, 'all-steps': '' })
+    return tag('li', link(url, `Show ${counted(omitted, 'more step')}`))
   })
   return card(
     'Steps',
@@ -176,13 +178,13 @@ function valueLink(
 }
 
 function childRow(child: MessageSummary, axis: TimeAxis, end: number): Content {
-  const { id, contractName, failures, step } = child
+  const { contractName, failures, step } = child
   const note = failures.at(-1)?.code ?? step?.name
   const bar = barOfChild(child, end)
   return tag(
     'li.child',
     buttons(
-      link(urlOf('message', { axis: child.axis, id }), contractName),
+      linkToMessage(child, contractName),
       stateBadge(child),
       detail(note && `${note} · `, formatElapsed(Math.max(0, bar.to - bar.from))),
     ),

@@ -1,6 +1,6 @@
 import type { GroupStatus } from '@litebus/operations'
 import { contractOfScope, contractScope } from '@litebus/core/internal'
-import { selectionUrl } from '../actions/selection.ts'
+import { selectionUrl, type Filters } from '../actions/selection.ts'
 import {
   actionLink,
   badge,
@@ -17,9 +17,13 @@ import { counted, formatCount } from '../ui/format.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { changeLink, pauseNotice } from './pause.ts'
 
+/** A pause is listed under the name of its group, or of its contract. */
+const filterOf = (group: string): Filters =>
+  group.startsWith(contractScope) ? { contract: contractOfScope(group) } : { group }
+
 export async function workersPage(visit: Visit): Promise<View> {
-  const { operations, read } = visit
-  const { instances, groups } = await read(operations.workers())
+  const { operations } = visit
+  const { instances, groups } = await operations.workers()
   const servicePause = await readServicePause(groups, visit)
   // The page Groups lists the others.
   const listed = groups.filter(({ pause }) => pause?.group !== undefined)
@@ -33,14 +37,7 @@ export async function workersPage(visit: Visit): Promise<View> {
         card(
           'Pauses',
           table(listed, 'No handler groups.', {
-            Group: ({ group }) =>
-              link(
-                selectionUrl(
-                  'messages',
-                  group.startsWith(contractScope) ? { contract: contractOfScope(group) } : { group },
-                ),
-                group,
-              ),
+            Group: ({ group }) => link(selectionUrl('messages', filterOf(group)), group),
             State: groupState,
             Instances: (group) => group.instances,
             'Paused by': ({ pause }) =>
@@ -75,7 +72,7 @@ async function readServicePause(
   try {
     // A group's own pause hides that of the service. The overview has all pauses, but is slower.
     const pauses = groups.every(({ pause }) => pause?.group !== undefined)
-      ? (await visit.read(visit.operations.overview())).pauses
+      ? (await visit.operations.overview()).pauses
       : groups.flatMap(({ pause }) => pause ?? [])
     const pause = pauses.find(({ group }) => group === undefined)
     return { isPaused: pause !== undefined, notice: pause && pauseNotice(pause, visit) }
@@ -89,10 +86,6 @@ export function pauseLink(visit: Visit, { group, pause }: GroupStatus): Content 
   return pause?.group === undefined
     ? changeLink(visit, 'pause', group, 'Pause…')
     : changeLink(visit, 'resume', group, 'Resume…')
-}
-
-export function endHoldLink(visit: Visit, group: string): Content {
-  return changeLink(visit, 'resume', group, 'End the hold…')
 }
 
 export function groupState({ pause, instances, pausedInstances }: GroupStatus): Content {

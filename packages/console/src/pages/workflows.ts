@@ -33,7 +33,7 @@ interface StepCount extends Pick<StepLoad, 'count' | 'isEstimate'> {
 /** Counts workflows by contract, current step and state. With a contract, it lists them. */
 export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
   if (visit.query.get('contract')) return messagesPage(visit)
-  const contracts = Map.groupBy(await visit.read(visit.operations.stepCounts()), ({ contract }) => contract)
+  const contracts = Map.groupBy(await visit.operations.stepCounts(), ({ contract }) => contract)
   return {
     heading: 'Workflows',
     refreshMs: 6 * refreshMs,

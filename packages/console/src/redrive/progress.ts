@@ -7,9 +7,21 @@ import {
   type Effects,
   type MessageSelection,
 } from '@litebus/operations'
+import { sumOf } from '@litebus/operations/internal'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { HttpError, messageOf } from '../http/errors.ts'
-import { actionForm, actionLink, card, detail, facts, notice, stat, table, urlOf } from '../ui/components.ts'
+import {
+  actionForm,
+  actionLink,
+  card,
+  detail,
+  facts,
+  headedNotice,
+  notice,
+  stat,
+  table,
+  urlOf,
+} from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { failureText, searchLink } from '../ui/messages.ts'
@@ -31,16 +43,15 @@ export function deadLettersOf(query: URLSearchParams): MessageSelection {
 
 /** Starts a redrive in the background, and returns the URL of its progress. */
 export async function startRedrive(
-  { operations, runs, query, read }: Visit,
+  { operations, runs, query }: Visit,
   action: StartedRedrive['action'],
   approval: ActionApproval & Bounds,
 ): Promise<string> {
   const { actionId } = approval
   const url = selectionUrl('progress', readSelection(query), { 'action-id': actionId })
   // Another replica may have stopped it for a reason, such as a message that failed again.
-  if (runs.get(actionId) === undefined && (await read(operations.effectsOf(actionId))) !== undefined)
-    return url
-  const { refusal, causes = [] } = await read(operations.preview(action))
+  if (runs.get(actionId) === undefined && (await operations.effectsOf(actionId)) !== undefined) return url
+  const { refusal, causes = [] } = await operations.preview(action)
   if (refusal !== undefined) throw new HttpError(403, describeNote(refusal, consoleWords))
   runs.start({ operations, action, approval, causes, url })
   return url
@@ -96,11 +107,8 @@ async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
   }
 }
 
-function total(
-  { reports }: StartedRedrive,
-  field: 'moved' | 'completed' | 'advanced' | 'failedAgain',
-): number {
-  return reports.reduce((sum, report) => sum + (report[field] ?? 0), 0)
+function total(run: StartedRedrive, field: 'moved' | 'completed' | 'advanced' | 'failedAgain'): number {
+  return sumOf(run.reports.map((report) => report[field] ?? 0))
 }
 
 async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
@@ -110,36 +118,27 @@ async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
   const earlier = (result?.count ?? moved) - moved
   const problems = [...problemsOf(run), ...(await leftovers(run, visit))]
   const isFinished = problems.length === 0 && earlier + succeeded + advanced === approval.limit
-  return notice(
+  return headedNotice(
     isFinished ? 'good' : 'warning',
-    tag(
-      'strong',
-      `${isFinished ? 'Finished' : 'Incomplete'}: ${formatCount(succeeded)} of ${counted(approval.limit, 'message')} succeeded.`,
-    ),
-    advanced > 0 && tag('p', `${counted(advanced, 'job')} got further, and will continue.`),
-    earlier > 0 && tag('p', `Redriven by an earlier submit of this form: ${formatCount(earlier)}.`),
+    `${isFinished ? 'Finished' : 'Incomplete'}: ${formatCount(succeeded)} of ${counted(approval.limit, 'message')} succeeded.`,
+    advanced > 0 && `${counted(advanced, 'job')} got further, and will continue.`,
+    earlier > 0 && `Redriven by an earlier submit of this form: ${formatCount(earlier)}.`,
     relativesOf(result?.effects),
-    problems.map((problem) => tag('p', problem)),
-    pending > 0 && tag('p', `${counted(pending, 'redriven message')} had no outcome yet and stayed queued.`),
+    ...problems,
+    pending > 0 && `${counted(pending, 'redriven message')} had no outcome yet and stayed queued.`,
     !isFinished && planAgain(visit),
   )
 }
 
 function relativesOf({ redriven }: Effects = {}): Content {
-  return (
-    redriven !== undefined &&
-    redriven.relatives > 0 &&
-    tag('p', `Parents and child jobs that were redriven too: ${formatCount(redriven.relatives)}.`)
-  )
+  const count = redriven?.relatives ?? 0
+  return count > 0 && `Parents and child jobs that were redriven too: ${formatCount(count)}.`
 }
 
 /** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
-async function leftovers(
-  { result }: StartedRedrive,
-  { operations, query, read }: Visit,
-): Promise<readonly string[]> {
+async function leftovers({ result }: StartedRedrive, { operations, query }: Visit): Promise<string[]> {
   try {
-    const { count, isExact } = await read(operations.count(deadLettersOf(query)))
+    const { count, isExact } = await operations.count(deadLettersOf(query))
     const left = count - (result?.omitted.find(({ code }) => code === 'skipped')?.count ?? 0)
     return left <= 0
       ? []
@@ -150,31 +149,23 @@ async function leftovers(
 }
 
 async function storedProgress(id: string, visit: Visit): Promise<View> {
-  const { operations, query, read } = visit
-  const [audit, effects, left] = await read(
-    Promise.all([
-      operations.auditTrail({ action: 'redrive' }),
-      operations.effectsOf(id),
-      operations.count(deadLettersOf(query)),
-    ]),
-  )
+  const { operations, query } = visit
+  const [audit, effects, left] = await Promise.all([
+    operations.auditTrail({ action: 'redrive' }),
+    operations.effectsOf(id),
+    operations.count(deadLettersOf(query)),
+  ])
   const entry = audit.items.find((one) => 'redriveId' in one && one.redriveId === id)
   return {
     ...frame,
     refreshMs,
     content: [
-      notice(
+      headedNotice(
         'info',
-        tag(
-          'strong',
-          effects === undefined
-            ? 'This redrive is not in the audit; it may be about to start.'
-            : 'Another instance started this redrive.',
-        ),
-        tag(
-          'p',
-          'These counts come from the storage. If they do not change for a minute, the redrive has ended.',
-        ),
+        effects === undefined
+          ? 'This redrive is not in the audit; it may be about to start.'
+          : 'Another instance started this redrive.',
+        'These counts come from the storage. If they do not change for a minute, the redrive has ended.',
         relativesOf(effects),
         left.count > 0 && planAgain(visit),
       ),

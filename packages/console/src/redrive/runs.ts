@@ -1,13 +1,13 @@
-import type { Clock, Logger } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/adapter'
 import type { GroupReport, PlannedGroup } from '@litebus/redrive'
-import {
-  type Action,
-  type ActionApproval,
-  type ActionProgress,
-  type ActionResult,
-  type Bounds,
-  type Operations,
+import type {
+  Action,
+  ActionApproval,
+  ActionProgress,
+  ActionResult,
+  Bounds,
+  Operations,
+  OperationsOptions,
 } from '@litebus/operations'
 import { HttpError, messageOf } from '../http/errors.ts'
 
@@ -48,10 +48,7 @@ const maxRunning = 4
 const maxRemembered = 50
 const stopTimeoutMs = 10_000
 
-interface RunOptions {
-  readonly clock: Clock
-  readonly logger: Logger
-}
+type RunOptions = Required<Pick<OperationsOptions, 'clock' | 'logger'>>
 
 export function createRuns(options: RunOptions): Runs {
   const runs = new Map<string, StartedRedrive>()
@@ -78,9 +75,8 @@ export function createRuns(options: RunOptions): Runs {
   }
 }
 
-function startRun(request: RunRequest, options: RunOptions): StartedRedrive {
+function startRun(request: RunRequest, { clock, logger }: RunOptions): StartedRedrive {
   const { operations, action, approval } = request
-  const { clock, logger } = options
   const stopping = new AbortController()
   const run: StartedRedrive = {
     ...request,

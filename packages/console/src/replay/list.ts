@@ -6,20 +6,21 @@ import {
   badge,
   card,
   detail,
+  inputField,
   notice,
   pager,
   relativeTime,
   table,
   urlOf,
 } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 /** The replays of all operators, with their progress. */
 export async function replaysPage(visit: Visit): Promise<View> {
   const { replays, access } = visit
-  const { items, next } = await visit.read(visit.operations.replays(requestedPage(visit)))
+  const { items, next } = await visit.operations.replays(requestedPage(visit))
   const actionOf = ({ id }: Replay): Content =>
     replays.has(id)
       ? actionForm(urlOf('stop-replay', { id }), 'Stop')
@@ -104,11 +105,10 @@ export async function stopReplay({ replays, query }: Visit): Promise<string> {
 }
 
 export function rateField(): Content {
-  return tag(
-    'label',
+  return inputField(
     'Messages per second',
-    element('input', { name: 'rate', inputmode: 'numeric', autocomplete: 'off' }),
-    detail('If empty, there is no limit.'),
+    { name: 'rate', inputmode: 'numeric' },
+    'If empty, there is no limit.',
   )
 }
 

@@ -1,12 +1,13 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { ReplayFilter, ReplayPlan, ReplayReceivers } from '@litebus/operations'
-import { reasonOf, timeOf } from '../http/form.ts'
+import { signatureOf, timeOf } from '../http/form.ts'
 import {
   actionForm,
   card,
   countField,
   currentUrl,
   empty,
+  hiddenField,
   partOf,
   reasonField,
   table,
@@ -37,11 +38,10 @@ type Field = keyof typeof labels
 
 /** Selects messages, and shows the plan with the form that starts it. */
 export async function replayPage(visit: Visit): Promise<View> {
-  const { query, read } = visit
-  const { operations } = visit
-  const planned = async (): Promise<ReplayPlan | undefined> => {
+  const { query, operations } = visit
+  const planned = async (): Promise<Content> => {
     const filter = filterOf(query)
-    return filter && read(operations.planReplay({ ...filter, ...receiversOf(visit) }))
+    return filter && planCards(await operations.planReplay({ ...filter, ...receiversOf(visit) }), visit)
   }
   const inputs = Object.entries(labels).map(([name, label]) => {
     const type = name === 'from' || name === 'before' ? 'datetime-local' : undefined
@@ -57,14 +57,9 @@ export async function replayPage(visit: Visit): Promise<View> {
           'p',
           'A replay to a service includes its commands, and other subscribers skip it. Under “Newest only”, list the contracts whose handlers overwrite data: separate them with spaces, or with commas if they replace each other.',
         ),
-        tag(
-          'form.filters',
-          element('input', { type: 'hidden', name: 'page', value: 'replay' }),
-          inputs,
-          tag('button', 'Show the plan'),
-        ),
+        tag('form.filters', hiddenField('page', 'replay'), inputs, tag('button', 'Show the plan')),
       ),
-      await partOf('The plan', planned(), (plan) => plan && planCards(plan, visit)),
+      await partOf('The plan', planned()),
     ],
   }
 }
@@ -113,15 +108,14 @@ export async function startReplay(visit: Visit, form: URLSearchParams): Promise<
   const filter = filterOf(visit.query)
   if (filter === undefined) throw new HttpError(400, 'Select what to replay. Nothing was changed.')
   const rate = rateOf(form)
-  const reason = reasonOf(form)
+  const signature = signatureOf(visit, form)
   if (form.get('count')?.trim() !== visit.query.get('total'))
     throw new HttpError(400, 'Type the count of the plan to confirm. Nothing was changed.')
   // With an aborted signal, the call only records the replay.
   const { id } = await operations.replay({
     ...filter,
     ...receiversOf(visit),
-    actor: visit.access.actor,
-    reason,
+    ...signature,
     signal: AbortSignal.abort(),
   })
   visit.replays.start(operations, id, rate)

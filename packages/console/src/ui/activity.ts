@@ -35,28 +35,18 @@ export function activityCharts(points: readonly ActivityPoint[], windowMs: numbe
   }
   const times = points.map(({ at }) => at)
   const intervalMs = Number(times[1]) - Number(times[0])
-  const perMinute = (count: number): number => (count * 60_000) / intervalMs
+  const perMinute = (name: 'succeeded' | 'deadLettered' | 'cancelled'): number[] =>
+    points.map((point) => ((point[name] ?? 0) * 60_000) / intervalMs)
+  const cancelled = { name: 'cancelled', tone: 'info', values: perMinute('cancelled') } as const
   const unit = unitOf(Math.max(...points.map(({ oldestAgeMs }) => oldestAgeMs)))
   const shownMs = intervalMs * points.length
   return [
     tag(
       'div.columns',
       chart('Throughput/min', times, [
-        { name: 'succeeded', tone: 'good', values: points.map(({ succeeded }) => perMinute(succeeded)) },
-        {
-          name: 'dead letters',
-          tone: 'bad',
-          values: points.map(({ deadLettered }) => perMinute(deadLettered)),
-        },
-        ...(countCancelled(points) === 0
-          ? []
-          : [
-              {
-                name: 'cancelled',
-                tone: 'info' as const,
-                values: points.map(({ cancelled = 0 }) => perMinute(cancelled)),
-              },
-            ]),
+        { name: 'succeeded', tone: 'good', values: perMinute('succeeded') },
+        { name: 'dead letters', tone: 'bad', values: perMinute('deadLettered') },
+        ...(countCancelled(points) === 0 ? [] : [cancelled]),
       ]),
       chart('Backlog', times, [
         { name: 'messages', tone: 'info', values: points.map(({ backlog }) => backlog) },

@@ -12,10 +12,12 @@ export type Query = Readonly<Record<string, string | undefined>>
 
 /** The URL of a page. It is only a query string, so it is valid under any path and behind any proxy. */
 export function urlOf(page: string, query: Query = {}): string {
-  const params = new URLSearchParams({ page })
-  for (const [name, value] of Object.entries(query))
-    if (value !== undefined && name !== 'page') params.set(name, value)
-  return `?${params.toString()}`
+  return currentUrl({ query: new URLSearchParams() }, { ...query, page })
+}
+
+/** A link to the page of a message. */
+export function linkToMessage({ axis, id }: { axis: string; id: string }, ...content: Content[]): Content {
+  return link(urlOf('message', { axis, id }), content)
 }
 
 export function link(href: string, ...content: Content[]): Content {
@@ -37,7 +39,7 @@ export function buttons(...content: Content[]): Content {
 }
 
 /** The URL of the current page, with some parameters changed. */
-export function currentUrl({ query }: Visit, changes: Query): string {
+export function currentUrl({ query }: Pick<Visit, 'query'>, changes: Query): string {
   const params = new URLSearchParams(query)
   for (const [name, value] of Object.entries({ page: query.get('page') ?? 'overview', ...changes } as Query))
     if (value === undefined) params.delete(name)
@@ -75,17 +77,19 @@ export function notice(tone: Tone, ...content: Content[]): Content {
   return tag(`div.notice.${tone}`, content)
 }
 
+/** A notice with a bold first line. Each further text is a paragraph. */
+export function headedNotice(tone: Tone, heading: string, ...content: Content[]): Content {
+  const paragraphs = content.map((one) => (typeof one === 'string' ? tag('p', one) : one))
+  return notice(tone, tag('strong', heading), paragraphs)
+}
+
 export function unavailable(what: string, error: unknown): Content {
-  return notice('bad', tag('strong', `${what} could not be read.`), tag('p', messageOf(error)))
+  return headedNotice('bad', `${what} could not be read.`, messageOf(error))
 }
 
 /** Renders a part of a page that may be unavailable without hiding the rest. */
-export function partOf<T>(
-  what: string,
-  reading: Promise<T>,
-  render: (value: T) => Content,
-): Promise<Content> {
-  return reading.then(render, (error: unknown) => unavailable(what, error))
+export function partOf(what: string, rendering: Promise<Content>): Promise<Content> {
+  return rendering.catch((error: unknown) => unavailable(what, error))
 }
 
 export function card(heading: string, ...content: Content[]): Content {
@@ -207,7 +211,20 @@ export function actionForm(
 export function keptParameters(query: URLSearchParams, except: readonly string[] = []): Content {
   return [...query]
     .filter(([name]) => name !== 'service' && !except.includes(name))
-    .map(([name, value]) => element('input', { type: 'hidden', name, value }))
+    .map(([name, value]) => hiddenField(name, value))
+}
+
+export function hiddenField(name: string, value: string): Content {
+  return element('input', { type: 'hidden', name, value })
+}
+
+/** A labelled field, which the browser does not complete. */
+export function inputField(
+  label: string,
+  attributes: Parameters<typeof element>[1],
+  hint?: Content,
+): Content {
+  return tag('label', label, element('input', { ...attributes, autocomplete: 'off' }), hint && detail(hint))
 }
 
 export function payloadField(rows: number, hint: string, value?: string): Content {
@@ -224,19 +241,11 @@ export function payloadField(rows: number, hint: string, value?: string): Conten
 }
 
 export function reasonField({ access }: Visit): Content {
-  return tag(
-    'label',
-    'Reason',
-    element('input', { name: 'reason', required: true, maxlength: maxReasonLength, autocomplete: 'off' }),
-    detail('Recorded in the audit with your name, ', tag('bdi', access.actor), '.'),
-  )
+  const hint = ['Recorded in the audit with your name, ', tag('bdi', access.actor), '.']
+  return inputField('Reason', { name: 'reason', required: true, maxlength: maxReasonLength }, hint)
 }
 
 export function countField(count: number, hint?: string): Content {
-  return tag(
-    'label',
-    `Type ${String(count)} to confirm`,
-    element('input', { name: 'count', required: true, inputmode: 'numeric', autocomplete: 'off' }),
-    hint && detail(hint),
-  )
+  const attributes = { name: 'count', required: true, inputmode: 'numeric' }
+  return inputField(`Type ${String(count)} to confirm`, attributes, hint)
 }

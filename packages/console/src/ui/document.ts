@@ -2,7 +2,7 @@ import { renderToString } from 'preact-render-to-string'
 import { maySend } from '../actions/send.ts'
 import { messageOf, statusOf } from '../http/errors.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
-import { detail, notice, unavailable, urlOf, choiceButton } from './components.ts'
+import { choiceButton, detail, hiddenField, notice, unavailable, urlOf } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTimeOfDay } from './format.ts'
 import { serviceScope } from './service-scope.ts'
@@ -89,7 +89,7 @@ function header(view: View, frame: Frame): Content {
     element(
       'form',
       { role: 'search' },
-      element('input', { type: 'hidden', name: 'page', value: 'search' }),
+      hiddenField('page', 'search'),
       element('input', {
         type: 'search',
         name: 'q',

@@ -7,7 +7,17 @@ import {
   isRetryingStep,
 } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
-import { badge, detail, link, notice, relativeTime, table, urlOf, type Tone } from './components.ts'
+import {
+  badge,
+  detail,
+  link,
+  linkToMessage,
+  notice,
+  relativeTime,
+  table,
+  urlOf,
+  type Tone,
+} from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
 import { withReadableTimes } from './words.ts'
 import { type Filters } from '../actions/selection.ts'
@@ -49,10 +59,7 @@ export function reasonText(reason: WaitReason | undefined): Content {
   if (reason === undefined) return undefined
   const { text, remedy, waitsFor } = reason
   return [
-    detail(
-      withReadableTimes(text),
-      waitsFor && [' ', link(urlOf('message', { axis: waitsFor.axis, id: waitsFor.id }), 'Show it')],
-    ),
+    detail(withReadableTimes(text), waitsFor && [' ', linkToMessage(waitsFor, 'Show it')]),
     remedy && tag('small.bad', remedy),
   ]
 }
@@ -83,20 +90,9 @@ export function shortId(id: string): string {
   return id.slice(-8)
 }
 
-export function messageLink({
-  axis,
-  id,
-  contractName,
-}: {
-  axis: string
-  id: string
-  contractName: string
-}): Content {
-  return [
-    link(urlOf('message', { axis, id }), contractName),
-    ' ',
-    element('code.id', { title: tooltip(id) }, shortId(id)),
-  ]
+export function messageLink(message: Pick<MessageSummary, 'axis' | 'id' | 'contractName'>): Content {
+  const { id, contractName } = message
+  return [linkToMessage(message, contractName), ' ', element('code.id', { title: tooltip(id) }, shortId(id))]
 }
 
 /** Links an id or a key to all messages that have it. */

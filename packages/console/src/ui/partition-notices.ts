@@ -1,7 +1,7 @@
 import type { Service } from '../services.ts'
 import type { Redirect, View } from '../visit.ts'
-import { detail, notice } from './components.ts'
-import { tag, type Content } from './elements.ts'
+import { detail, headedNotice, notice } from './components.ts'
+import type { Content } from './elements.ts'
 
 /** Renders a page, below a notice for each partition that it leaves out. */
 export async function watchPartitions(
@@ -18,19 +18,15 @@ export async function watchPartitions(
   }
 }
 
-function noticesOf({
-  name,
-  partitions,
-  missing,
-}: Service & { readonly missing: ReadonlyMap<string, Error> }): Content {
+function noticesOf({ name, partitions, missing }: Service & { missing: Map<string, Error> }): Content {
   const ofService = name === undefined ? '' : ` of ${name}`
   return [
     partitions?.only !== undefined &&
       notice('info', `Only partition ${partitions.only}${ofService} is shown.`),
     [...missing].map(([partition, { message }]) =>
-      notice(
+      headedNotice(
         'bad',
-        tag('strong', `Partition ${partition}${ofService} is unavailable. This page leaves it out.`),
+        `Partition ${partition}${ofService} is unavailable. This page leaves it out.`,
         detail(message),
       ),
     ),

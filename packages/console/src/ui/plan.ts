@@ -1,6 +1,6 @@
 /* A plan is one sentence and a table, beside the form that confirms it. */
 import { describeNote, type Choice, type ChoiceName, type Note } from '@litebus/operations'
-import { partsOfNote } from '@litebus/operations/internal'
+import { dashed, partsOfNote } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
 import {
   buttons,
@@ -73,9 +73,11 @@ export function refusalNotice(refusal: Note | undefined): Content {
   return refusal && notice('warning', tag('strong', describeNote(refusal, consoleWords)))
 }
 
+const parameterOf = (name: ChoiceName) => controls[name].parameter ?? ([dashed(name), 'on'] as const)
+
 /** Whether the URL has made a choice. */
 export function isChosen(query: URLSearchParams, name: ChoiceName): boolean {
-  const [parameter, value] = controls[name].parameter
+  const [parameter, value] = parameterOf(name)
   return query.get(parameter) === value
 }
 
@@ -91,12 +93,8 @@ export function choiceRows(
   ]
   return Object.fromEntries(
     names.map((name) => {
-      const {
-        parameter: [parameter, value],
-        subject,
-        label,
-        undo,
-      } = controls[name]
+      const [parameter, value] = parameterOf(name)
+      const { subject, label, undo } = controls[name]
       return [
         subject,
         undo === undefined

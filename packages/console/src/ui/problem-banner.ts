@@ -7,8 +7,8 @@ import { counted } from './format.ts'
 
 /** The findings of `doctor`. They cost too much for each refresh, so pages share them until a change or `maxAgeMs`. */
 export function problemsOf(
-  { operations, checked }: Service,
-  { now, read }: Visit,
+  { operations, checked, inTime }: Service,
+  { now }: Visit,
   maxAgeMs = 60_000,
 ): Promise<readonly Finding[]> {
   let last = checked.get(operations)
@@ -17,7 +17,7 @@ export function problemsOf(
     checked.set(operations, last)
     last.findings.catch(() => checked.delete(operations))
   }
-  return read(last.findings)
+  return inTime(last.findings)
 }
 
 /** Counts the problems, and quotes the first ones. Those of workers change too quickly to be quoted. */

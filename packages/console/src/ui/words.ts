@@ -5,8 +5,8 @@ import { formatTime } from './format.ts'
 
 /** The control of a choice. */
 interface Control {
-  /** The parameter of the URL that makes the choice, and its value. */
-  readonly parameter: readonly [name: string, value: string]
+  /** The parameter of the URL that makes the choice, and its value. @defaultValue the name of the choice, and `on` */
+  readonly parameter?: readonly [name: string, value: string]
   /** The heading of its row in a plan. */
   readonly subject: string
   readonly label: string
@@ -15,48 +15,18 @@ interface Control {
 }
 
 export const controls: Readonly<Record<ChoiceName, Control>> = {
-  again: {
-    parameter: ['again', 'on'],
-    subject: 'If it has run before',
-    label: 'Run again',
-    undo: 'Leave out',
-  },
-  overtaken: {
-    parameter: ['overtaken', 'on'],
-    subject: 'If its key has a newer message',
-    label: 'Run anyway',
-    undo: 'Leave out',
-  },
-  noCleanup: {
-    parameter: ['no-cleanup', 'on'],
-    subject: 'Cleanup',
-    label: 'Cancel without cleanup',
-    undo: 'Let them clean up',
-  },
-  keepIfFailed: {
-    parameter: ['keep-if-failed', 'on'],
-    subject: 'A dead letter',
-    label: 'Keep it for a redrive',
-    undo: 'Leave out',
-  },
+  again: { subject: 'If it has run before', label: 'Run again', undo: 'Leave out' },
+  overtaken: { subject: 'If its key has a newer message', label: 'Run anyway', undo: 'Leave out' },
+  noCleanup: { subject: 'Cleanup', label: 'Cancel without cleanup', undo: 'Let them clean up' },
+  keepIfFailed: { subject: 'A dead letter', label: 'Keep it for a redrive', undo: 'Leave out' },
   delayed: { parameter: ['why', 'delayed'], subject: 'Delayed messages', label: 'Start early' },
   stepRetry: {
     parameter: ['activity', 'retry'],
     subject: 'Steps in a backoff',
     label: 'Select those that retry a step',
   },
-  alone: {
-    parameter: ['alone', 'on'],
-    subject: 'Parents and children',
-    label: 'Redrive alone',
-    undo: 'Keep together',
-  },
-  moreRedrives: {
-    parameter: ['more-redrives', 'on'],
-    subject: 'If it was redriven too often',
-    label: 'Redrive anyway',
-    undo: 'Leave out',
-  },
+  alone: { subject: 'Parents and children', label: 'Redrive alone', undo: 'Keep together' },
+  moreRedrives: { subject: 'If it was redriven too often', label: 'Redrive anyway', undo: 'Leave out' },
   sendNothing: { parameter: ['send', ''], subject: 'Follow-ups', label: 'Send nothing' },
   toAll: {
     parameter: ['all', 'on'],
@@ -64,12 +34,7 @@ export const controls: Readonly<Record<ChoiceName, Control>> = {
     label: 'Every subscriber',
     undo: 'Only a named one',
   },
-  asTyped: {
-    parameter: ['as-typed', 'on'],
-    subject: 'Name of the service',
-    label: 'Use it as typed',
-    undo: 'Check it',
-  },
+  asTyped: { subject: 'Name of the service', label: 'Use it as typed', undo: 'Check it' },
 }
 
 /** A page has no options, so its sentences name none. */

@@ -60,6 +60,11 @@ it('counts no cancelled message as a dead letter, in the tab, the list or a plan
   expect(await ops.text(letters)).toContain('2 rows')
   expect(await ops.text(`${letters}&by=contract`)).toContain('ship 2')
   expect(await ops.html('?slots=counts&contract=ship')).toMatch(/count Dead letter[^>]*>\W*2\b/u)
+  const { groups } = await bus.operations.deadLetters.groups()
+  for (const { groupId, failure } of groups)
+    expect(await ops.html(`?slots=counts&state=parked&cause=${groupId}`)).toMatch(
+      failure.code === 'DOWN' ? /count Cancelled[^>]*>\W*0\b/u : /count Cancelled[^>]*>\W*1\b/u,
+    )
   expect(await ops.text(await linkOf(letters, 'Redrive all'))).toContain('2 dead letters would be redriven')
   await bus.confirm(await linkOf(letters, 'Purge all'), 2)
   expect((await bus.operations.messages({ state: ['parked', 'cancelled'] })).items).toMatchObject([

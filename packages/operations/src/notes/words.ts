@@ -1,3 +1,5 @@
+import { inspect } from 'node:util'
+
 /** The alternatives that a note can name. To make a choice, preview the action again with its fields. */
 export const choices = {
   again: { again: true },
@@ -55,17 +57,10 @@ export interface Words {
 /** The words of this API. */
 export const apiWords: Words = {
   choices: {
-    again: 'pass again: true',
-    overtaken: 'pass overtaken: true',
-    noCleanup: 'pass cleanup: false',
-    keepIfFailed: 'pass keepIfFailed: true',
-    delayed: "pass why: 'delayed'",
-    stepRetry: "pass activity: 'retry'",
-    alone: 'pass alone: true',
+    ...(Object.fromEntries(
+      Object.entries(choices).map(([name, fields]) => [name, `pass ${inspect(fields).slice(2, -2)}`]),
+    ) as Words['choices']),
     moreRedrives: 'raise maxRedrives',
-    sendNothing: 'pass sends: []',
-    toAll: 'pass toAll: true',
-    asTyped: 'pass asTyped: true',
   },
   options,
   time: (at) => at.toISOString().replace(/\.\d+/u, ''),

@@ -10,20 +10,20 @@ type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
 type Around = (name: string, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
 
-/** The changes that depend on what they read, and their dry runs. They reject if a partition is unavailable. */
-const strict: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
+type Name = keyof Operations | `deadLetters.${keyof Redrive}`
+
+/** The changes that depend on what they read. */
+const planned: Name[] = ['act', 'erase', 'replay', 'resumeReplay', 'deadLetters.execute', 'deadLetters.purge']
+
+/** Those changes, and their dry runs. They reject if a partition is unavailable. */
+const strict = new Set<string>([
+  ...planned,
   'preview',
   'effectsOf',
-  'act',
   'previewErasure',
-  'erase',
   'planReplay',
-  'replay',
-  'resumeReplay',
   'deadLetters.plan',
-  'deadLetters.execute',
-  'deadLetters.purge',
-])
+] satisfies Name[])
 
 /** Builds operations whose calls reach all partitions, or refuse a store that is only one of several. */
 export function withPartitionFanOut(context: Context, build: (context: Context) => Operations): Operations {
@@ -88,19 +88,14 @@ function acrossPartitions(
  * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
  * into an error if the database became unavailable in between.
  */
-const changes: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
-  'act',
-  'erase',
-  'replay',
-  'resumeReplay',
+const changes = new Set<string>([
+  ...planned,
   'pause',
   'resume',
   'setLimits',
   'resetLimits',
   'acknowledge',
-  'deadLetters.execute',
-  'deadLetters.purge',
-])
+] satisfies Name[])
 
 /**
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows

@@ -1,7 +1,7 @@
 /* A `stepId` is not stored. It derives from the message, the name of its handler, and the repairs that the job has had. */
 import type { MessageSummary, ServiceInstance, StepRecord } from '@litebus/core/adapter'
 import { identityOfStep } from '@litebus/core/internal'
-import { isDenial } from '../families/denial.ts'
+import { ifDenied } from '../families/denial.ts'
 import type { Context } from '../options.ts'
 import type { ExplainedMessage } from '../service-types.ts'
 import type { MessageDetails, StepSummary } from '../types.ts'
@@ -39,18 +39,14 @@ export async function currentStepIdOf(
 ): Promise<Pick<ExplainedMessage, 'stepId' | 'assumesHandlerName'>> {
   const { axis, id, step } = message
   if (step === undefined) return {}
-  try {
-    const records = await readStepRecords(context, axis, id)
-    // A step that does work has no record during its first attempt.
-    const { kind = 'step' } = records.find(({ name }) => name === step.name) ?? {}
-    const ids = kind === 'step' ? await stepIdsOf(context, message, { records, instances }) : undefined
-    if (ids === undefined) return {}
-    const { idOf, ...doubt } = ids
-    return { stepId: idOf(step.name), ...doubt }
-  } catch (error) {
-    if (isDenial(context, error)) return {}
-    throw error
-  }
+  const records = await readStepRecords(context, axis, id).catch(ifDenied(context, undefined))
+  // A step that does work has no record during its first attempt.
+  const { kind = 'step' } = records?.find(({ name }) => name === step.name) ?? {}
+  if (records === undefined || kind !== 'step') return {}
+  const ids = await stepIdsOf(context, message, { records, instances }).catch(ifDenied(context, undefined))
+  if (ids === undefined) return {}
+  const { idOf, ...doubt } = ids
+  return { stepId: idOf(step.name), ...doubt }
 }
 
 /** Undefined if the message has been deleted meanwhile. */
