@@ -9,7 +9,7 @@ import { UsageError } from './usage-error.ts'
 import { plain, type Terminal } from './terminal.ts'
 
 /** One set of LiteBus tables. */
-interface Installation {
+export interface Installation {
   /** The value of the setting that selects it: a schema on PostgreSQL, and a table prefix on MySQL. */
   readonly place: string
   /** Undefined if no service owns it, or the role may not read it. */
@@ -44,23 +44,18 @@ export function flagOf({ database }: Settings): string {
 async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T | undefined> {
   if (!isPostgresUrl(url)) return undefined
   const { TidyClient } = await loadPostgres()
-  let client: Client | undefined
-  try {
-    try {
-      client = new TidyClient({
-        connectionString: url,
-        connectionTimeoutMillis: 10_000,
-        query_timeout: 10_000,
-      })
-      client.on('error', () => undefined)
-      await client.connect()
-    } catch {
-      return undefined
-    }
-    return await work(client)
-  } finally {
-    await client?.end().catch(() => undefined)
-  }
+  await using opened = new AsyncDisposableStack()
+  const client = await Promise.try(async () => {
+    const own = new TidyClient({
+      connectionString: url,
+      connectionTimeoutMillis: 10_000,
+      query_timeout: 10_000,
+    })
+    opened.defer(() => own.end().catch(() => undefined))
+    await own.on('error', () => undefined).connect()
+    return own
+  }).catch(() => undefined)
+  return client && (await work(client))
 }
 
 /** The user and address of a connection, which can differ from those that the URL seems to name. Undefined on failure. */

@@ -1,20 +1,16 @@
 import { describeNote, type ActionPlan, type Note, type Words, type ActionResult } from '@litebus/operations'
-import { apiWords } from '@litebus/operations/internal'
+import { apiWords, choices, dashed } from '@litebus/operations/internal'
 
 /** How the CLI names choices and options in the sentences of the operations API. */
 export const cliWords: Words = {
   choices: {
-    again: 'pass --again',
-    overtaken: 'pass --overtaken',
-    noCleanup: 'pass --no-cleanup',
-    keepIfFailed: 'pass --keep-if-failed',
+    ...(Object.fromEntries(
+      Object.keys(choices).map((name) => [name, `pass --${dashed(name)}`]),
+    ) as Words['choices']),
     delayed: 'pass --why delayed',
     stepRetry: 'pass --why step-retry',
-    alone: 'pass --alone',
     moreRedrives: 'raise --max-redrives',
-    sendNothing: 'pass --send-nothing',
     toAll: 'pass --all',
-    asTyped: 'pass --as-typed',
   },
   options: {
     fromStep: '--from-step',

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@litebus/core'
 import { withTimeout } from '@litebus/core/adapter'
 import { createOperations, type Finding, type Operations } from '@litebus/operations'
-import { isPartitioned } from '@litebus/operations/internal'
+import { changingCalls, isPartitioned, withEachCall } from '@litebus/operations/internal'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import { watched, type WatchedPartitions } from './partitions.ts'
@@ -35,37 +35,17 @@ interface OpenService extends Service {
 
 const readTimeoutMs = 10_000
 
-/** A change is awaited to its end, and a run of `doctor` is shared by later pages. */
-const unlimited: readonly (keyof Operations)[] = [
-  'act',
-  'pause',
-  'resume',
-  'setLimits',
-  'resetLimits',
-  'acknowledge',
-  'replay',
-  'resumeReplay',
-  'doctor',
-]
-
 function onLate(): Error {
   return new Error(
     `The storage did not answer within ${String(readTimeoutMs / 1000)} s: check its load and the network`,
   )
 }
 
-/** A copy of some operations whose reads go through `inTime`. */
-function limited<T extends object>(operations: T, inTime: Service['inTime']): T {
-  const members = Object.entries(operations).map(
-    ([name, member]: [string, (...given: unknown[]) => Promise<unknown>]) => {
-      if (typeof member !== 'function') return [name, limited(member, inTime)]
-      return [
-        name,
-        unlimited.some((one) => one === name) ? member : (...given: unknown[]) => inTime(member(...given)),
-      ]
-    },
+/** Limits the wait of each read. A change is awaited to its end, and a run of `doctor` is shared by later pages. */
+function limited(operations: Operations, inTime: Service['inTime']): Operations {
+  return withEachCall(operations, (name, call) =>
+    changingCalls.has(name) || name === 'doctor' ? call(operations) : inTime(call(operations)),
   )
-  return Object.fromEntries(members) as T
 }
 
 /** @throws OptionsError naming every fault. */

@@ -1,6 +1,5 @@
 import { ArgumentError } from '@litebus/core'
-import { required } from '@litebus/core/adapter'
-import { readShape, textRule } from './arguments.ts'
+import { readShape, text } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 
@@ -19,37 +18,25 @@ export interface AlarmEntry {
 }
 
 /** Ends the reports of what a broker has lost. */
-export interface AlarmOperations {
-  /**
-   * Ends the alarm of a stream or queue on all instances within 20 seconds, and releases held events. A later loss is
-   * reported again. For a queue that another database may own, it lets this database read the queue. A name without an alarm is rejected with an `ArgumentError`.
-   */
-  acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
-}
-
-const text = textRule(required.kind('text'))
-
-/** Creates the operations on alarms. */
-export function createAlarmOperations(context: Context): AlarmOperations {
-  return {
-    async acknowledge(request) {
-      const { name, ...by } = readShape({ name: text, actor: text, reason: text }, request)
-      const reported = (await context.store.instances()).flatMap(({ findings = [] }) =>
-        findings.flatMap(({ alarm }) => alarm?.name ?? []),
-      )
-      // A loss can be acknowledged while its service is stopped.
-      const losses = (await context.storage.subscriptions.streams.list()).filter(({ fact }) =>
-        ['lost', 'missing', 'diverted', 'contested'].includes(fact),
-      )
-      const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
-      if (!known.has(name))
-        throw new ArgumentError(
-          `expected a stream or queue with an alarm (${[...known].join(', ') || 'this service has none'}), found ${name}`,
-        )
-      const value = Math.floor(context.clock.now())
-      await context.storage.subscriptions.streams.set({ stream: name, fact: 'acknowledged', value, by })
-    },
-  }
+export async function acknowledge(
+  context: Context,
+  request: Omit<AlarmEntry, 'action' | 'at'>,
+): Promise<void> {
+  const { name, ...by } = readShape({ name: text, actor: text, reason: text }, request)
+  const reported = (await context.store.instances()).flatMap(({ findings = [] }) =>
+    findings.flatMap(({ alarm }) => alarm?.name ?? []),
+  )
+  // A loss can be acknowledged while its service is stopped.
+  const losses = (await context.storage.subscriptions.streams.list()).filter(({ fact }) =>
+    ['lost', 'missing', 'diverted', 'contested'].includes(fact),
+  )
+  const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
+  if (!known.has(name))
+    throw new ArgumentError(
+      `expected a stream or queue with an alarm (${[...known].join(', ') || 'this service has none'}), found ${name}`,
+    )
+  const value = Math.floor(context.clock.now())
+  await context.storage.subscriptions.streams.set({ stream: name, fact: 'acknowledged', value, by })
 }
 
 /** The acknowledgements, newest first. */

@@ -54,7 +54,6 @@ export type {
   PageRequest,
   PauseRequest,
   PayloadCoverage,
-  Schedule,
   Workers,
 } from './types.ts'
 export type { Operations } from './operations-type.ts'
@@ -93,7 +92,7 @@ export type {
   TimerCriteria,
   Why,
 } from './selection/criteria.ts'
-export type { AlarmEntry, AlarmOperations } from './alarms.ts'
+export type { AlarmEntry } from './alarms.ts'
 export type { StepSummary } from './types.ts'
 export type { RerunRequest } from './reruns.ts'
 export type { PlannedStep, StepRerunRequest } from './step-reruns/types.ts'

@@ -1,8 +1,12 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
 export { nameOfEntry } from './action-name.ts'
+export { failuresOf } from './messages.ts'
 export { overriding } from './encryption/readable-errors.ts'
 export { describeLimits, hasOnlySteps } from './limits.ts'
 export { isPartitioned } from './options.ts'
+export { changes as changingCalls, withEachCall } from './partitions/coverage.ts'
+export { parseJson } from './typed-json/syntax.ts'
+export { collect } from './partitions/merge.ts'
 export { isPadded } from './padded.ts'
 export { isRetryingStep, messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
 export { findNearby } from './selection/nearby.ts'

@@ -1,16 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import {
-  required,
-  type LimitChange,
-  type LimitOverride,
-  type LimitPatch,
-  type LiveInstance,
-  type ProcessorLimits,
+import type {
+  LimitChange,
+  LimitOverride,
+  LimitPatch,
+  LiveInstance,
+  ProcessorLimits,
 } from '@litebus/core/adapter'
 import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
 import { limitReportsOf } from '@litebus/processing/internal'
-import { readShape, textRule } from './arguments.ts'
+import { readShape, text } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import { countInstances, requireGroup } from './workers.ts'
@@ -46,7 +45,6 @@ export interface LimitOperations {
   resetLimits(request: LimitRequest): Promise<void>
 }
 
-const text = textRule(required.kind('text'))
 const requestShape = { group: text, actor: text, reason: text }
 
 /** Creates the operations on limits. */

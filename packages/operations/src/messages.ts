@@ -21,7 +21,7 @@ import { readRequest } from './arguments.ts'
 import { splitReason } from './audit.ts'
 import type { Context } from './options.ts'
 import { listsOfAxes, readPage, type List } from './pages.ts'
-import { collect } from './partitions/merge.ts'
+import { collect, mergeBy } from './partitions/merge.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
@@ -123,6 +123,11 @@ export async function explainMessage(
     })),
     rerun: terms && { sends: terms.sends, withheld: withheldBy([terms]) },
   })
+}
+
+/** All failed attempts of a message. A redriven one keeps its failures until it succeeds, so its past failures can repeat them. */
+export function failuresOf({ message, pastFailures = [] }: MessageDetails): MessageSummary['failures'] {
+  return mergeBy([collect([...pastFailures, message], 'failures')], ['at', 'attempt', 'code'], (_, b) => b)
 }
 
 async function courseOf(context: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {

@@ -11,7 +11,7 @@ import type {
 } from '@litebus/core/adapter'
 import type { Stall } from '@litebus/processing/internal'
 import type { Actions } from './actions/types.ts'
-import type { AlarmEntry, AlarmOperations } from './alarms.ts'
+import type { AlarmEntry } from './alarms.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 import type { ErasureOperations } from './erasure-types.ts'
 import type { LimitEntry, LimitOperations } from './limits.ts'
@@ -49,21 +49,18 @@ import type {
   PauseRequest,
   Workers,
 } from './types.ts'
-import type { StepQueries } from './workflows/step-queries.ts'
 import { type Redrive, type RedrivePlan, type RedriveRequest } from '@litebus/redrive'
 
 /** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
 export interface Operations
   extends
     Actions,
-    AlarmOperations,
     ErasureOperations,
     LimitOperations,
     ListQueries,
     ReplayOperations,
     SagaOperations,
-    SendQueries,
-    StepQueries {
+    SendQueries {
   /** Counts messages and instances. */
   overview(): Promise<Overview>
   /**
@@ -77,6 +74,12 @@ export interface Operations
   message(axis: Axis, id: string): Promise<MessageDetails | undefined>
   /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
   payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
+  /**
+   * What the steps of a message have stored: a value, an error, a signal or the outcomes of children. This is payload.
+   *
+   * @throws InvalidOperationError with `hideErrorTexts`.
+   */
+  stepValues(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
   /** Lists the blocked ordering keys of inbox and outbox. */
   blockedKeys(page?: PageRequest & KeyCriteria): Promise<Page<BlockedKey>>
   /** Lists the running buses and the handler groups. */
@@ -94,6 +97,11 @@ export interface Operations
   pause(request: PauseRequest): Promise<void>
   /** Ends the pause of a group, or that of the service. Each pause is ended separately. */
   resume(request: PauseRequest): Promise<void>
+  /**
+   * Ends the alarm of a stream or queue on all instances within 20 seconds, and releases held events. A later loss is
+   * reported again. For a queue that another database may own, it lets this database read the queue. A name without an alarm is rejected with an `ArgumentError`.
+   */
+  acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
   /** Checks the installation. A healthy one has no findings. */
   doctor(): Promise<readonly Finding[]>
   /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */

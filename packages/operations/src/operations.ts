@@ -14,7 +14,7 @@ import type { Operations } from './operations-type.ts'
 import { listWorkers, setState } from './workers.ts'
 import { onlyStoreOf } from './partitions/each-store.ts'
 import { createActions } from './actions/actions.ts'
-import { createAlarmOperations } from './alarms.ts'
+import { acknowledge } from './alarms.ts'
 import { createErasure } from './erasure.ts'
 import { createLimitOperations } from './limits.ts'
 import { listGroups, listHeldKeys, listSchedules } from './overviews.ts'
@@ -26,7 +26,7 @@ import { readOverview } from './overview.ts'
 import { readPayload, withPayloads } from './payload.ts'
 import { createListQueries } from './selection/list-queries.ts'
 import { createSendQueries } from './sends/sends.ts'
-import { createStepQueries } from './workflows/step-queries.ts'
+import { readStepValues } from './workflows/step-queries.ts'
 import {
   type ExplainedMessage,
   type MessageSelection,
@@ -54,11 +54,9 @@ function operationsOf(context: Context): Operations {
     ...createActions(context),
     ...createListQueries(context),
     ...createSendQueries(context),
-    ...createStepQueries(context),
     ...createErasure(context.partitioned?.with({ only: undefined }) ?? context),
     ...createReplayOperations(context),
     ...createLimitOperations(context),
-    ...createAlarmOperations(context),
     ...createSagaOperations(context),
     auditTrail: (page) => readAudit(context, page),
     stalls: () => stallsOf(context),
@@ -108,6 +106,8 @@ function operationsOf(context: Context): Operations {
     find: (text, request) => findMessages(context, text, request),
     message: async (axis, id) => explainMessage(context, axis, idOf(axis, id)),
     payload: async (axis, id) => readPayload(context, axis, idOf(axis, id)),
+    stepValues: async (id) => readStepValues(context, idOf('inbox', id)),
+    acknowledge: (request) => acknowledge(context, request),
     async blockedKeys(page = {}) {
       const lists = listsOfAxes((axis, range) => store.blockedKeys(axis, range))
       const request = readRequest('blockedKeys', page)

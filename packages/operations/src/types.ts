@@ -226,18 +226,6 @@ export interface Workers {
   readonly groups: readonly GroupStatus[]
 }
 
-/** A recurring message. */
-export interface Schedule {
-  /** Its name. */
-  readonly name: string
-  /** Its cron expression and time zone. */
-  readonly expression: string
-  /** The next tick. */
-  readonly nextAt: Date
-  /** The last tick that wrote a message. */
-  readonly lastAt?: Date
-}
-
 /** One action of an operator. */
 export interface AuditEntry {
   /** What was done. */

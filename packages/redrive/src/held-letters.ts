@@ -35,14 +35,7 @@ export class HeldLetters {
   #bytes = 0
 
   /** With a spill file the window never moves: of the first `limit` messages, those that do not fit go to the file. */
-  constructor(
-    place: string,
-    windowBytes: number,
-    {
-      file,
-      limit = Number.POSITIVE_INFINITY,
-    }: { readonly file?: SpillFile | undefined; readonly limit?: number } = {},
-  ) {
+  constructor(place: string, windowBytes: number, file?: SpillFile, limit: number = Infinity) {
     this.#limit = limit
     this.#place = place
     this.#windowBytes = windowBytes

@@ -41,7 +41,7 @@ export async function openBroker(
   const { scanner } = transport
   const { maxHeldBytes, maxSpilledBytes } = options
   const file = scanner === undefined && !onlyLooks ? new SpillFile(maxSpilledBytes) : undefined
-  const held = new HeldLetters(name, maxHeldBytes, { file, limit })
+  const held = new HeldLetters(name, maxHeldBytes, file, limit)
   if (onlyLooks) held.keepNoMore()
   const maxInFlight = Math.min(limit + roomFor(limit), 65_535)
   const { maxHoldMs = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)

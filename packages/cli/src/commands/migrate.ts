@@ -15,13 +15,13 @@ interface MigrateOptions {
 export async function migrate(
   settings: Settings,
   terminal: Terminal,
-  { json, sql }: MigrateOptions,
+  options: MigrateOptions,
 ): Promise<boolean | void> {
   const { exported } = settings
   if (exported?.partitions !== undefined)
-    return migratePartitions({ ...exported, partitions: exported.partitions }, terminal, { json, sql })
-  if (exported !== undefined) return migrateExported(exported, terminal, { json, sql })
-  if (sql && settings.database === undefined) {
+    return migratePartitions({ ...exported, partitions: exported.partitions }, terminal, options)
+  if (exported !== undefined) return migrateExported(exported, terminal, options)
+  if (options.sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
     await using offline = await openPostgres({ ...settings, database: 'postgres://' })
     terminal.out(
@@ -30,7 +30,7 @@ export async function migrate(
     return
   }
   await using storage = await openDatabase(settings, warningsTo(terminal))
-  await migrateSchema(storage.schema, terminal, { json, sql })
+  await migrateSchema(storage.schema, terminal, options)
 }
 
 /** Migrates the single store of a module. Only a schema with the members of PostgreSQL's and MySQL's tells its versions and its SQL. */

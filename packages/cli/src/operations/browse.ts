@@ -89,23 +89,20 @@ async function counts(
   const items = await invocation.operations.counts(by, selection)
   const atNoStep = by === 'step' && !invocation.json ? await countAtNoStep(invocation, selection, items) : []
   const labels = new Map(by === 'state' ? Object.entries(stateNames) : [['', "''"]])
-  printPage(
-    invocation,
-    { items: [...items, ...atNoStep] },
-    {
-      columns: [
-        { title: by, value: ({ name }) => labels.get(name) ?? name },
-        { title: 'messages', value: ({ count }) => count },
-      ],
-      ifEmpty: noMatchFor(selection),
-      hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
-    },
-  )
+  const rows = [...items, ...atNoStep]
+  printPage(invocation, rows, {
+    columns: [
+      { title: by, value: ({ name }) => labels.get(name) ?? name },
+      { title: 'messages', value: ({ count }) => count },
+    ],
+    ifEmpty: noMatchFor(selection),
+    hint: `${items.length < 100 ? '' : 'These are the 100 largest counts. '}To list one, replace --count-by with --${by}.`,
+  })
   if (selection.payload !== undefined)
     invocation.terminal.err(
       'Deleted and unreadable payloads are not counted. The list says how many there are.',
     )
-  if (items.length + atNoStep.length === 0 && !invocation.json) await tellNearby(invocation, selection)
+  if (rows.length === 0 && !invocation.json) await tellNearby(invocation, selection)
 }
 
 /** The row for the selected messages that the counts by step leave out, such as workflows that have not started. */
@@ -153,47 +150,43 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
     .flatMap(({ group, tenants }) => tenants.map(({ name, count }) => ({ group, name, count })))
     .sort((one, other) => other.count - one.count)
   const flags = { outbox: options.outbox, group: largest?.group, tenant: largest?.name, ...scope }
-  printPage(
-    invocation,
-    { items },
-    {
-      columns: [
-        { title: 'group', value: ({ group }) => group },
-        { title: 'instances', value: ({ instances }) => instances },
-        { title: 'waiting', value: (row) => countCell(row.awaiting + (row.waitingSteps ?? 0), row) },
-        { title: 'running', value: runningOf },
-        { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
-        { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
-        { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
-        ...limitColumns,
-        {
-          title: 'waits for',
-          value: ({ pause, heldUntil, waitsFor = '-' }) =>
-            pause ? 'resume' : heldUntil ? `hold until ${timeOf(heldUntil)}` : waitsFor,
-        },
-        {
-          title: 'largest tenants',
-          value: (row) =>
-            row.tenants
-              .map(({ name, count }) => `${name || "''"} ${String(countCell(count, row))}`)
-              .join(', ') || '-',
-        },
-        { title: 'mean wait', value: ({ timing }) => (timing ? ageOf(timing.waitMs) : '') },
-        {
-          title: 'run time',
-          value: ({ timing }) => (timing ? `${ageOf(timing.runMs)}, max ${ageOf(timing.maxRunMs)}` : ''),
-        },
-        { title: 'attempts', value: ({ timing }) => timing?.attempts.toFixed(1) ?? '' },
-        {
-          title: 'no handler for',
-          value: ({ subscriptions }) =>
-            subscriptions.flatMap(({ contract, isHandled }) => (isHandled ? [] : contract)).join(', '),
-        },
-      ],
-      ifEmpty: `The ${axisOf(options)} has no groups.`,
-      hint: largest === undefined ? '' : `The largest backlog: ${commandLine('messages', undefined, flags)}`,
-    },
-  )
+  printPage(invocation, items, {
+    columns: [
+      { title: 'group', value: ({ group }) => group },
+      { title: 'instances', value: ({ instances }) => instances },
+      { title: 'waiting', value: (row) => countCell(row.awaiting + (row.waitingSteps ?? 0), row) },
+      { title: 'running', value: runningOf },
+      { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
+      { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
+      { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
+      ...limitColumns,
+      {
+        title: 'waits for',
+        value: ({ pause, heldUntil, waitsFor = '-' }) =>
+          pause ? 'resume' : heldUntil ? `hold until ${timeOf(heldUntil)}` : waitsFor,
+      },
+      {
+        title: 'largest tenants',
+        value: (row) =>
+          row.tenants
+            .map(({ name, count }) => `${name || "''"} ${String(countCell(count, row))}`)
+            .join(', ') || '-',
+      },
+      { title: 'mean wait', value: ({ timing }) => (timing ? ageOf(timing.waitMs) : '') },
+      {
+        title: 'run time',
+        value: ({ timing }) => (timing ? `${ageOf(timing.runMs)}, max ${ageOf(timing.maxRunMs)}` : ''),
+      },
+      { title: 'attempts', value: ({ timing }) => timing?.attempts.toFixed(1) ?? '' },
+      {
+        title: 'no handler for',
+        value: ({ subscriptions }) =>
+          subscriptions.flatMap(({ contract, isHandled }) => (isHandled ? [] : contract)).join(', '),
+      },
+    ],
+    ifEmpty: `The ${axisOf(options)} has no groups.`,
+    hint: largest === undefined ? '' : `The largest backlog: ${commandLine('messages', undefined, flags)}`,
+  })
   for (const contract of pausedContractsOf(await storage.control.pauses()))
     terminal.err(
       plain(

@@ -31,22 +31,18 @@ export async function history(
   )
   const hasCancelled = items.some(({ cancelled }) => cancelled !== undefined)
   const [first = 0, second = first + 60_000] = points.map(({ at }) => at.getTime())
-  printPage(
-    invocation,
-    { items },
-    {
-      columns: [
-        { title: 'from', value: ({ at }) => timeOf(at) },
-        { title: 'succeeded', value: ({ succeeded }) => succeeded },
-        { title: 'dead-lettered', value: ({ deadLettered }) => deadLettered, isAlarm: true },
-        { title: 'cancelled', value: ({ cancelled = 0 }) => cancelled, isHidden: !hasCancelled },
-        { title: 'backlog', value: ({ backlog }) => backlog },
-        { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
-      ],
-      ifEmpty: `Nothing was recorded in the last ${last}. Running instances store the counts within two minutes.`,
-      hint: `Each row covers ${String((second - first) / 60_000)} min; empty ones are left out.`,
-    },
-  )
+  printPage(invocation, items, {
+    columns: [
+      { title: 'from', value: ({ at }) => timeOf(at) },
+      { title: 'succeeded', value: ({ succeeded }) => succeeded },
+      { title: 'dead-lettered', value: ({ deadLettered }) => deadLettered, isAlarm: true },
+      { title: 'cancelled', value: ({ cancelled = 0 }) => cancelled, isHidden: !hasCancelled },
+      { title: 'backlog', value: ({ backlog }) => backlog },
+      { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
+    ],
+    ifEmpty: `Nothing was recorded in the last ${last}. Running instances store the counts within two minutes.`,
+    hint: `Each row covers ${String((second - first) / 60_000)} min; empty ones are left out.`,
+  })
 }
 
 /** Prints former dead letters and, below the first page, the causes of the present ones. */

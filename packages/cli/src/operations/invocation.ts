@@ -43,23 +43,21 @@ export async function fullPage<Row>(
   return page
 }
 
-/** Prints a page as a table or as JSON, and says how to continue if it is not the last. */
+interface Layout<Row> {
+  readonly columns: readonly Column<Row>[]
+  readonly ifEmpty: string
+  readonly hint?: string
+  /** Replaces each row by its id. */
+  readonly idOf?: (row: Row) => string
+}
+
+/** Prints a page or a whole list as a table or as JSON, and says how to continue if there is more. */
 export function printPage<Row>(
   { terminal, json }: Invocation<unknown>,
-  page: Page<Row>,
-  {
-    columns,
-    ifEmpty,
-    hint = '',
-    idOf,
-  }: {
-    readonly columns: readonly Column<Row>[]
-    readonly ifEmpty: string
-    readonly hint?: string
-    /** Replaces each row by its id. */
-    readonly idOf?: (row: Row) => string
-  },
+  listed: Page<Row> | readonly Row[],
+  { columns, ifEmpty, hint = '', idOf }: Layout<Row>,
 ): void {
+  const page: Page<Row> = 'items' in listed ? listed : { items: listed }
   if (json) terminal.out(toJson(idOf === undefined ? page : { ...page, items: page.items.map(idOf) }))
   else if (page.items.length === 0) terminal.err(plain(ifEmpty))
   else {

@@ -7,7 +7,7 @@ import type {
   PageRequest,
   KeyCriteria,
 } from '@litebus/operations'
-import { dashed, nameOfEntry } from '@litebus/operations/internal'
+import { dashed, failuresOf, nameOfEntry } from '@litebus/operations/internal'
 import { commandLine } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -143,7 +143,7 @@ export async function show(
 
 function describe(shown: Shown, terminal: Terminal): string {
   const { message, job, rerun, timing, reason, causedBy, caused, commands } = shown
-  const { actions = [], pastFailures = [], headers = {} } = shown
+  const { actions = [], headers = {} } = shown
   const state = job?.isCancelled === true ? 'cancelled' : stateOf(message)
   const fields = {
     id: message.id,
@@ -174,19 +174,13 @@ function describe(shown: Shown, terminal: Terminal): string {
     remedy: reason?.remedy,
     warning: shown.warning,
   }
-  // A redriven message keeps its failures until it succeeds, so both lists can have one.
-  const failures = new Map(
-    [...pastFailures, message]
-      .flatMap((one) => one.failures)
-      .map((failure) => [`${failure.at.toISOString()} ${String(failure.attempt)} ${failure.code}`, failure]),
-  )
   const events = [
     { at: message.createdAt, text: 'stored' },
     ...actions.map(({ at, actor, reason: why, ...entry }) => ({
       at,
       text: `${dashed(nameOfEntry(entry))} by ${actor}: ${why}`,
     })),
-    ...[...failures.values()].map(({ at, attempt, code, text }) => ({
+    ...failuresOf(shown).map(({ at, attempt, code, text }) => ({
       at,
       text: `attempt ${String(attempt)} failed with ${code}${text === undefined ? '' : `: ${text}`}`,
     })),

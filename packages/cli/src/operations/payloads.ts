@@ -2,6 +2,7 @@ import { pathToFileURL } from 'node:url'
 import type { MessageContract } from '@litebus/core'
 import { isEncrypted } from '@litebus/core/internal'
 import type { MessageDetails, Operations, OperationsOptions } from '@litebus/operations'
+import { parseJson } from '@litebus/operations/internal'
 import { commandLine } from '../command-line.ts'
 import { isObject } from '../contracts/document-node.ts'
 import { redrive } from '../dead-letters/change.ts'
@@ -53,7 +54,9 @@ export async function payload(
   const bytes = options.original === true ? (stored.originalBody ?? stored.body) : stored.body
   if (stored.decryptionError !== undefined && isEncrypted(bytes))
     throw new UsageError(`${stored.decryptionError}. The keys come from --encryption`)
-  const text = jsonTextOf(bytes)
+  // The text is not serialized again, which would round large numbers.
+  const parsed = parseJson(bytes)
+  const text = 'text' in parsed ? parsed.text : undefined
   const body = text ?? Buffer.from(bytes).toString('base64')
   if (json) {
     terminal.out(toJson({ body, encoding: text === undefined ? 'base64' : 'utf8' }))
@@ -70,17 +73,6 @@ export async function payload(
     ...scope,
   }
   if (state !== 'succeeded') terminal.err(`To replace it: ${commandLine('correct', id, flags)}`)
-}
-
-/** The text is not serialized again, which would round large numbers. */
-function jsonTextOf(bytes: Uint8Array): string | undefined {
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-    JSON.parse(text)
-    return text
-  } catch {
-    return undefined
-  }
 }
 
 /** Replaces a payload, and redrives its dead letter on request. Returns whether both succeeded. */

@@ -115,13 +115,9 @@ function repairsOf(letter: Subject, scope: Flags): string[] {
     ...(offersRedrive(letter) ? [redrive] : []),
     ...((repair === 'chooseStep' || timedOutWait !== undefined) &&
     letter.allowedActions.includes('rerunFromStep')
-      ? [rerunFromChosenStep(message.id, scope)]
+      ? [commandLine('rerun', message.id, { 'from-step': stepPlaceholder, reason: 'TEXT', ...scope })]
       : []),
   ]
-}
-
-function rerunFromChosenStep(id: string, scope: Flags): string {
-  return commandLine('rerun', id, { 'from-step': stepPlaceholder, reason: 'TEXT', ...scope })
 }
 
 /** A `receive` keeps a signal that does not fit, so each further attempt fails again. */

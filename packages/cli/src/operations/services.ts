@@ -1,6 +1,6 @@
 import { silentLogger } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
-import { flagOf, installationsOf, placeOf } from '../catalog.ts'
+import { flagOf, installationsOf, placeOf, type Installation } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
 import { isMysqlUrl, selectorOf } from '../database-url.ts'
 import { loadEncryption } from '../load-encryption.ts'
@@ -50,10 +50,7 @@ export async function openServices(
   return services
 }
 
-interface OpenInstallation extends Pick<Service, 'storage'> {
-  readonly place: string
-  readonly service: string | undefined
-}
+type OpenInstallation = Installation & Pick<Service, 'storage'>
 
 /**
  * Opens all services of a database, or the selected one if none is found. They share their connections, so that their

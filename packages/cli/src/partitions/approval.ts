@@ -13,7 +13,7 @@ export interface PartitionCommandContext extends Pick<PartitionedStorage, 'parti
   readonly settings: Settings
   readonly terminal: Terminal
   readonly json: boolean
-  readonly options: ActionOptions
+  readonly options: ActionOptions & { readonly lost?: boolean }
 }
 
 interface Change {

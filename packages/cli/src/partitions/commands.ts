@@ -8,39 +8,35 @@ import { remove } from './remove.ts'
 import { planSplit } from './split.ts'
 import { recordOf } from './storage.ts'
 
-type Options = ActionOptions & Pick<Settings, 'application'>
+type Work = (run: PartitionCommandContext, ...args: string[]) => Promise<void>
 
 /** Adds `litebus partitions`. */
 export function addPartitionCommands(program: Command, terminal: Terminal, withSettings: WithSettings): void {
-  const withRun = (
-    { application, ...options }: Options,
-    work: (run: PartitionCommandContext) => Promise<void>,
-  ): Promise<void> =>
-    withSettings({ application }, async (settings, json) => {
-      const partitions = settings.exported?.partitions
-      if (partitions === undefined)
-        throw new UsageError(
-          'expected a partitioned storage, found none: pass a module that exports one as --storage',
-        )
-      await work({ partitions, settings, terminal, json, options })
+  const parent = program.command('partitions').description('change which partition has a tenant')
+  const add = (usage: string, description: string, work: Work): Command => {
+    const command = guarded(confirmed(parent.command(usage).description(description)))
+    return command.action(() => {
+      const { application, ...options } = command.opts<ActionOptions & Pick<Settings, 'application'>>()
+      return withSettings({ application }, async (settings, json) => {
+        const partitions = settings.exported?.partitions
+        if (partitions === undefined)
+          throw new UsageError(
+            'expected a partitioned storage, found none: pass a module that exports one as --storage',
+          )
+        await work({ partitions, settings, terminal, json, options }, ...command.args)
+      })
     })
-  const partitions = program.command('partitions').description('change which partition has a tenant')
-  const add = (usage: string, description: string): Command =>
-    guarded(confirmed(partitions.command(usage).description(description)))
+  }
   add(
     'split <source> <copy>',
     'divide the tenants between a stopped partition and a copy of its database',
-  ).action((source: string, copy: string, options: Options) =>
-    withRun(options, (run) => split(run, source, copy)),
+    split,
   )
-  add('forget <partition> <tenant>', 'allow a tenant without unfinished work to be mapped elsewhere').action(
-    (name: string, tenant: string, options: Options) => withRun(options, (run) => forget(run, name, tenant)),
+  add('forget <partition> <tenant>', 'allow a tenant without unfinished work to be mapped elsewhere', forget)
+  add('remove <partition>', 'take a partition without tenants out of the service', remove).option(
+    '--lost',
+    'its database is gone: remove it without a check',
   )
-  add('remove <partition>', 'take a partition without tenants out of the service')
-    .option('--lost', 'its database is gone: remove it without a check')
-    .action((name: string, { lost = false, ...options }: Options & { readonly lost?: boolean }) =>
-      withRun(options, (run) => remove(run, name, lost)),
-    )
 }
 
 async function split(run: PartitionCommandContext, source: string, copy: string): Promise<void> {

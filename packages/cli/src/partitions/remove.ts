@@ -4,8 +4,9 @@ import { UsageError } from '../usage-error.ts'
 import { approve, type PartitionCommandContext } from './approval.ts'
 import { recordOf, requireStopped, storeOf } from './storage.ts'
 
-/** Takes a partition out of the records of its service. One that `isLost` has no database to check or change. */
-export async function remove(run: PartitionCommandContext, name: string, isLost: boolean): Promise<void> {
+/** Takes a partition out of the records of its service. One that is `--lost` has no database to check or change. */
+export async function remove(run: PartitionCommandContext, name: string): Promise<void> {
+  const { lost: isLost = false } = run.options
   const { partitions, terminal, json } = run
   if (name === partitions.home) throw new UsageError(`expected another partition than home, found ${name}`)
   const others = [...partitions.stores.keys()].filter((one) => one !== name)

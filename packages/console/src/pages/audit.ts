@@ -18,13 +18,12 @@ import {
   detail,
   link,
   linkToMessage,
-  pager,
+  pagedTable,
   relativeTime,
-  table,
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { counted, formatTime, formatCount } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
@@ -60,13 +59,11 @@ const actionChoices = [
 const withoutMessage = new Set(['purge', 'moveTimer', 'cancelTimer'])
 
 export async function auditPage(visit: Visit): Promise<View> {
-  const page = requestedPage(visit)
   const { from, before } = readSelection(visit.query)
   const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
-  const { items, next } = await visit.operations.auditTrail({
-    ...page,
-    ...definedOptions<AuditCriteria>({ from, before, action, actor }),
-  })
+  const criteria = definedOptions<AuditCriteria>({ from, before, action, actor })
+  const page = await visit.operations.auditTrail({ ...criteria, ...requestedPage(visit) })
+  const whenEmpty = isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
@@ -75,25 +72,20 @@ export async function auditPage(visit: Visit): Promise<View> {
       card(
         'Actions of operators, newest first',
         filterBar(visit, filters, { options: { action: actionChoices } }),
-        table(
-          items,
-          noMatch(next, isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'),
-          {
-            Action: (entry) =>
-              'messageIds' in entry
-                ? badge(
-                    tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                    labelOf(nameOfEntry(entry)).toLowerCase(),
-                  )
-                : badge(tones[entry.action], nameOfEntry(entry).replace('Limits', ' limits')),
-            Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
-            Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
-            Actor: (entry) => entry.actor,
-            Reason: ({ reason }) => reason,
-            When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
-          },
-        ),
-        pager(visit, next),
+        pagedTable(visit, page, whenEmpty, {
+          Action: (entry) =>
+            'messageIds' in entry
+              ? badge(
+                  tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
+                  labelOf(nameOfEntry(entry)).toLowerCase(),
+                )
+              : badge(tones[entry.action], nameOfEntry(entry).replace('Limits', ' limits')),
+          Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
+          Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
+          Actor: (entry) => entry.actor,
+          Reason: ({ reason }) => reason,
+          When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+        }),
       ),
     ],
   }

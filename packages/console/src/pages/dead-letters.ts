@@ -1,4 +1,5 @@
 import { cancelledByOperator } from '@litebus/core/internal'
+import { collect, sumOf } from '@litebus/operations/internal'
 import type { DeadLetterGroup } from '@litebus/redrive'
 import { selectionUrl, storeOf } from '../actions/selection.ts'
 import { actionLink, card, detail, link, pager, relativeTime, table } from '../ui/components.ts'
@@ -7,8 +8,7 @@ import { counted, formatCount } from '../ui/format.ts'
 import { pageSize, refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 
 const isCancelled = ({ failure }: DeadLetterGroup): boolean => failure.code === cancelledByOperator.code
-const countOf = (groups: readonly DeadLetterGroup[]): number =>
-  groups.reduce((sum, { count }) => sum + count, 0)
+const countOf = (groups: readonly DeadLetterGroup[]): number => sumOf(collect(groups, 'count'))
 
 export async function deadLettersPage(visit: Visit): Promise<View> {
   const { groups, unread, notes } = await visit.operations.deadLetters.groups({ places: ['inbox', 'outbox'] })

@@ -1,9 +1,10 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { FailureCriteria } from '@litebus/operations'
+import { collect, sumOf } from '@litebus/operations/internal'
 import { readSelection, storeOf } from '../actions/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
-import { card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { card, choices, detail, link, pagedTable, urlOf } from '../ui/components.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { tag } from '../ui/elements.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
@@ -24,8 +25,8 @@ export async function historyPage(visit: Visit): Promise<View> {
       ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
     }),
   ])
-  const total = (field: 'succeeded' | 'deadLettered'): number =>
-    points.reduce((sum, point) => sum + point[field], 0)
+  const total = (field: 'succeeded' | 'deadLettered'): number => sumOf(collect(points, field))
+  const whenEmpty = isFiltered(visit, filters) ? 'No past failure matches.' : 'No past failures.'
   return {
     heading: 'History',
     refreshMs: 12 * refreshMs,
@@ -46,22 +47,13 @@ export async function historyPage(visit: Visit): Promise<View> {
           '.',
         ),
         filterBar(visit, filters),
-        table(
-          failures.items,
-          noMatch(
-            failures.next,
-            isFiltered(visit, filters) ? 'No past failure matches.' : 'No past failures.',
-          ),
-          {
-            Message: (failure) => messageLink({ ...failure, axis }),
-            Group: (failure) => failure.group,
-            Partition: (failure) => failure.partition,
-            Failure: lastFailure,
-            'Dead-lettered': ({ at }) => formatTime(at),
-          },
-          { oneLine: 'Failure' },
-        ),
-        pager(visit, failures.next),
+        pagedTable(visit, { ...failures, oneLine: 'Failure' }, whenEmpty, {
+          Message: (failure) => messageLink({ ...failure, axis }),
+          Group: (failure) => failure.group,
+          Partition: (failure) => failure.partition,
+          Failure: lastFailure,
+          'Dead-lettered': ({ at }) => formatTime(at),
+        }),
       ),
     ],
   }

@@ -1,5 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/operations/internal'
+import { failuresOf, nameOfEntry } from '@litebus/operations/internal'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { messageActions, offer, readActions } from '../actions/links.ts'
@@ -141,22 +141,13 @@ function properties(details: MessageDetails): Content {
   })
 }
 
-function timeline(
-  { message, job, redrives, actions = [], pastFailures = [] }: MessageDetails,
-  visit: Visit,
-): Content {
-  const { axis, createdAt, failures, dueAt, endedAt, state } = message
+function timeline(details: MessageDetails, visit: Visit): Content {
+  const { message, job, redrives, actions = [], pastFailures = [] } = details
+  const { axis, createdAt, dueAt, endedAt, state } = message
   const events: { at: Date; tone: Tone; title: string; text?: string | undefined }[] = [
     { at: createdAt, tone: 'info', title: `Stored in the ${axis}` },
   ]
-  // A redriven message may still have the failures that are also recorded as past ones.
-  const attempts = new Map(
-    [...pastFailures.flatMap((past) => past.failures), ...failures].map((one) => [
-      [one.at.getTime(), one.attempt, one.code].join(),
-      one,
-    ]),
-  )
-  for (const { at, attempt, code, text } of attempts.values())
+  for (const { at, attempt, code, text } of failuresOf(details))
     // A store records a cancellation like a failure.
     if (code !== cancelledByOperator.code)
       events.push({ at, tone: 'warning', title: `Attempt ${String(attempt)} failed: ${code}`, text })

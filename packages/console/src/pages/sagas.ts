@@ -12,7 +12,7 @@ import {
   facts,
   link,
   notice,
-  pager,
+  pagedTable,
   relativeTime,
   table,
   urlOf,
@@ -65,7 +65,7 @@ export async function sagasPage(visit: Visit): Promise<View> {
     content: card(
       'Instances',
       filterBar(visit, ['q', 'tenant', 'encryption-key']),
-      table(page.items, 'No instance matches.', {
+      pagedTable(visit, page, 'No instance matches.', {
         Key: (one) =>
           link(urlOf('saga', { saga: one.saga, key: one.key, tenant: one.tenant }), tag('code', one.key)),
         Saga: ({ saga }) => saga,
@@ -75,7 +75,6 @@ export async function sagasPage(visit: Visit): Promise<View> {
         'Pending jobs': ({ pendingJobs }) => pendingJobs,
         'Last step': ({ steps }) => [steps.at(-1)?.name, detail(relativeTime(steps.at(-1)?.at, visit))],
       }),
-      pager(visit, page.next),
     ),
   }
 }

@@ -9,6 +9,8 @@ import {
   detail,
   link,
   linkToMessage,
+  noMatch,
+  pagedTable,
   pager,
   relativeTime,
   table,
@@ -16,7 +18,7 @@ import {
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { formatTime } from '../ui/format.ts'
 import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
@@ -53,7 +55,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
     content: [
       card(
         'Schedules',
-        table(schedules.items, 'No schedules.', {
+        pagedTable(visit, { ...schedules, cursor }, 'No schedules.', {
           Name: ({ name, expression }) => [name, detail(tag('code', expression))],
           State: ({ state, isRequested }) => [
             badge(states[state].tone, states[state].label),
@@ -75,7 +77,6 @@ export async function schedulesPage(visit: Visit): Promise<View> {
             lastError && [lastError.text, detail(relativeTime(lastError.at, visit))],
           Action: ({ name, state }) => state !== 'retired' && offer(visit, 'runSchedule', { name }),
         }),
-        pager(visit, schedules.next, cursor),
       ),
       card(
         'Pending timers',

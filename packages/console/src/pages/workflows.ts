@@ -1,4 +1,5 @@
 import type { StepLoad } from '@litebus/operations'
+import { collect, sumOf } from '@litebus/operations/internal'
 import { selectionUrl } from '../actions/selection.ts'
 import { buttons, detail, empty, link, table, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
@@ -22,6 +23,8 @@ const states = Object.keys(tones) as readonly State[]
 
 /** A workflow that retries a step is stored as waiting, and shown as retrying. */
 const retriesStep = ({ state, isRetrying }: StepLoad): boolean => state === 'awaiting' && isRetrying
+
+const countOf = (counts: readonly { count: number }[]): number => sumOf(collect(counts, 'count'))
 
 /** The count of one link. */
 interface StepCount extends Pick<StepLoad, 'count' | 'isEstimate'> {
@@ -58,18 +61,19 @@ function countsOf(loads: readonly StepLoad[]): StepCount[] {
       const [first] = all
       if (first?.state !== state) return []
       const shown = retriesStep(first) ? ({ state: 'retryScheduled', activity: 'retry' } as const) : { state }
-      return { name: first.step, count: sumOf(all), isEstimate: all.some((one) => one.isEstimate), ...shown }
+      return {
+        name: first.step,
+        count: countOf(all),
+        isEstimate: all.some((one) => one.isEstimate),
+        ...shown,
+      }
     }),
   )
 }
 
-function sumOf(counts: readonly Pick<StepCount, 'count'>[]): number {
-  return counts.reduce((sum, { count }) => sum + count, 0)
-}
-
 function contractCard(contract: string, counts: readonly StepCount[]): Content {
-  const steps = [...Map.groupBy(counts, ({ name }) => name)].sort(([, a], [, b]) => sumOf(b) - sumOf(a))
-  const largest = sumOf(steps[0]?.[1] ?? [])
+  const steps = [...Map.groupBy(counts, ({ name }) => name)].sort(([, a], [, b]) => countOf(b) - countOf(a))
+  const largest = countOf(steps[0]?.[1] ?? [])
   const countLinks = (state: State, [step, ofStep]: (typeof steps)[number]): Content =>
     ofStep
       .filter((one) => one.state === state)
@@ -86,7 +90,7 @@ function contractCard(contract: string, counts: readonly StepCount[]): Content {
       'div.views',
       buttons(
         tag('h2', link(selectionUrl('workflows', { contract }), contract)),
-        detail(`${formatCount(sumOf(counts))} at a step`),
+        detail(`${formatCount(countOf(counts))} at a step`),
       ),
       buttons(
         link(selectionUrl('workflows', { contract, outcome: 'cancelled' }), 'Show cancelled'),
@@ -111,7 +115,7 @@ function shareBar(counts: readonly StepCount[], largest: number): Content {
     { height: 8, 'aria-hidden': 'true' },
     counts.map(({ state, count }, index) =>
       element(`rect.${tones[state]}`, {
-        x: percentOf(sumOf(counts.slice(0, index))),
+        x: percentOf(countOf(counts.slice(0, index))),
         width: percentOf(count),
         height: 8,
       }),

@@ -8,9 +8,8 @@ import {
   detail,
   inputField,
   notice,
-  pager,
+  pagedTable,
   relativeTime,
-  table,
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
@@ -20,7 +19,7 @@ import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 /** The replays of all operators, with their progress. */
 export async function replaysPage(visit: Visit): Promise<View> {
   const { replays, access } = visit
-  const { items, next } = await visit.operations.replays(requestedPage(visit))
+  const page = await visit.operations.replays(requestedPage(visit))
   const actionOf = ({ id }: Replay): Content =>
     replays.has(id)
       ? actionForm(urlOf('stop-replay', { id }), 'Stop')
@@ -33,7 +32,7 @@ export async function replaysPage(visit: Visit): Promise<View> {
       replays.problem && notice('bad', replays.problem),
       card(
         'Newest first',
-        table(items, 'Nothing has been replayed.', {
+        pagedTable(visit, page, 'Nothing has been replayed.', {
           Selection: selectionOf,
           State: (replay) => stateOf(replay, visit),
           Done: ({ queued, pending, blocked }) => queued - pending - blocked,
@@ -48,7 +47,6 @@ export async function replaysPage(visit: Visit): Promise<View> {
           ],
           Action: (replay) => !replay.isFinished && access.permissions.includes('act') && actionOf(replay),
         }),
-        pager(visit, next),
       ),
     ],
   }

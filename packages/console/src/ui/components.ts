@@ -1,3 +1,4 @@
+import type { Page } from '@litebus/operations'
 import { messageOf } from '../http/errors.ts'
 import { maxReasonLength } from '../http/form.ts'
 import type { Visit } from '../visit.ts'
@@ -178,6 +179,21 @@ function tableCell(title: string, value: Content | number, isWide: boolean): Con
     { 'data-label': title },
     tag('div', isNumber ? formatCount(value) : value),
   )
+}
+
+/** The text for an empty page. A filter examines only a part of a long list at a time. */
+export function noMatch(next: string | undefined, text: string): string {
+  return next === undefined ? text : 'No match so far. The next page continues the search.'
+}
+
+/** One page of a list as a table, with the links to other pages. */
+export function pagedTable<Row>(
+  visit: Visit,
+  { items, next, cursor, ...options }: Page<Row> & TableOptions & { readonly cursor?: string },
+  whenEmpty: string,
+  columns: Columns<Row>,
+): Content {
+  return [table(items, noMatch(next, whenEmpty), columns, options), pager(visit, next, cursor)]
 }
 
 /** Links to the first and the next page of the current list. */

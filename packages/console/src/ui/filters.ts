@@ -175,11 +175,6 @@ export function selectionFacts(selection: Filters): Record<string, string | unde
   }
 }
 
-/** The text for an empty page. A filter examines only a part of a long list at a time. */
-export function noMatch(next: string | undefined, text: string): string {
-  return next === undefined ? text : 'No match so far. The next page continues the search.'
-}
-
 /** Says that a page shows only what a part of a long queue has. */
 export function partialNotice({ stoppedEarly }: Page<unknown>): Content {
   return (

@@ -8,7 +8,7 @@ import { optionIn } from '../notes/words.ts'
 
 type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
-type Around = (name: string, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
+type Around = (name: Name, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
 
 type Name = keyof Operations | `deadLetters.${keyof Redrive}`
 
@@ -16,14 +16,14 @@ type Name = keyof Operations | `deadLetters.${keyof Redrive}`
 const planned: Name[] = ['act', 'erase', 'replay', 'resumeReplay', 'deadLetters.execute', 'deadLetters.purge']
 
 /** Those changes, and their dry runs. They reject if a partition is unavailable. */
-const strict = new Set<string>([
+const strict = new Set<Name>([
   ...planned,
   'preview',
   'effectsOf',
   'previewErasure',
   'planReplay',
   'deadLetters.plan',
-] satisfies Name[])
+])
 
 /** Builds operations whose calls reach all partitions, or refuse a store that is only one of several. */
 export function withPartitionFanOut(context: Context, build: (context: Context) => Operations): Operations {
@@ -31,14 +31,20 @@ export function withPartitionFanOut(context: Context, build: (context: Context) 
   const around = context.partitioned
     ? acrossPartitions(context, context.partitioned, build)
     : onSingleStore(context, operations)
+  return withEachCall(operations, around)
+}
+
+/** A copy of some operations in which each method goes through `around`. */
+export function withEachCall(operations: Operations, around: Around): Operations {
   const wrap = <TPart extends object>(partOf: (whole: Operations) => TPart, prefix = ''): TPart => {
-    const methods = Object.entries(partOf(operations)).filter(([, member]) => typeof member === 'function')
-    const wrapped = methods.map(([name]): [string, Method] => [
+    const wrapped = Object.keys(partOf(operations)).map((name): [string, Method] => [
       name,
       (...given) =>
-        around(prefix + name, (target) => (partOf(target)[name as keyof TPart] as Method)(...given)),
+        around((prefix + name) as Name, (target) =>
+          (partOf(target)[name as keyof TPart] as Method)(...given),
+        ),
     ])
-    return { ...partOf(operations), ...Object.fromEntries(wrapped) }
+    return Object.fromEntries(wrapped) as TPart
   }
   return { ...wrap((whole) => whole), deadLetters: wrap(({ deadLetters }) => deadLetters, 'deadLetters.') }
 }
@@ -88,14 +94,14 @@ function acrossPartitions(
  * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
  * into an error if the database became unavailable in between.
  */
-const changes = new Set<string>([
+export const changes: ReadonlySet<Name> = new Set<Name>([
   ...planned,
   'pause',
   'resume',
   'setLimits',
   'resetLimits',
   'acknowledge',
-] satisfies Name[])
+])
 
 /**
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows

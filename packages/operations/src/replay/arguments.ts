@@ -1,7 +1,7 @@
 import { types } from 'node:util'
-import { optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
+import { optional, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
 import { isUuid } from '@litebus/core/internal'
-import { isStorable, textRule } from '../arguments.ts'
+import { isStorable, text, textRule } from '../arguments.ts'
 import type { ReplayOptions, ReplayReceivers, ReplayRequest } from './types.ts'
 
 function isListOf(isItem: (item: unknown) => boolean): (list: unknown) => boolean {
@@ -81,6 +81,6 @@ export const optionsShape: OptionShape<ReplayOptions> = {
 export const requestShape: OptionShape<ReplayRequest> = {
   ...planShape,
   ...optionsShape,
-  actor: textRule(required.kind('text')),
-  reason: textRule(required.kind('text')),
+  actor: text,
+  reason: text,
 }

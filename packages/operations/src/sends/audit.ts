@@ -5,43 +5,32 @@
  * The entries have a place of their own, so they never count as redrives of a message. The stored reason also says what was
  * done.
  */
-import type { RedriveRecord } from '@litebus/core/adapter'
+import type { ActionNote, NewMessage, RedriveRecord } from '@litebus/core/adapter'
 import type { Context } from '../options.ts'
 
 const place = 'litebus.send'
 const targetPrefix = `${place}:`
 const reasonPrefix = (contract: string): string => `New job ${contract}: `
 
-/** One send. */
-export interface SendNote {
-  /** The id of its first row, under which the audit lists it. */
-  readonly jobId: string
-  readonly contract: string
-  readonly actor: string
-  readonly reason: string
-}
-
-/** Records a step for the rows of a send. */
-export function auditSend(
+/** Creates the function that records a step for the rows of a send. The audit lists it under the id of its first row. */
+export function auditOfSend(
   { audit, clock }: Context,
-  { jobId, contract, actor, reason }: SendNote,
-  step: 'intended' | 'settled',
-  ids: readonly string[],
-): Promise<void> {
-  return audit.append(
-    ids.map((id) => ({
-      redriveId: jobId,
-      at: new Date(clock.now()),
-      approver: actor,
-      reason: reasonPrefix(contract) + reason,
-      place,
-      letterId: id,
-      messageId: id,
-      groupId: place,
-      target: targetPrefix + contract,
-      step,
-    })),
-  )
+  { id: redriveId, contractName: contract }: NewMessage,
+  { actor: approver, reason }: Pick<ActionNote, 'actor' | 'reason'>,
+): (step: 'intended' | 'settled', ids: readonly string[]) => Promise<void> {
+  const target = targetPrefix + contract
+  const shared = {
+    redriveId,
+    approver,
+    reason: reasonPrefix(contract) + reason,
+    place,
+    groupId: place,
+    target,
+  }
+  return (step, ids) =>
+    audit.append(
+      ids.map((id) => ({ ...shared, at: new Date(clock.now()), letterId: id, messageId: id, step })),
+    )
 }
 
 /** The contract and the operator's reason, if an entry is that of a send. */

@@ -1,44 +1,29 @@
 import type { StepRecord } from '@litebus/core/adapter'
 import { isUuid, keyIdOf, withNotes, type Note } from '@litebus/core/internal'
 import type { ChildEnds } from '@litebus/processing/internal'
-import { readRequest } from '../arguments.ts'
 import { lacksPayloads } from '../hidden-errors.ts'
 import type { Context } from '../options.ts'
 import { parseStored } from './stored-value.ts'
 
-/** Queries about the steps of workflows. */
-export interface StepQueries {
-  /**
-   * What the steps of a message have stored: a value, an error, a signal or the outcomes of children. This is payload.
-   *
-   * @throws InvalidOperationError with `hideErrorTexts`.
-   */
-  stepValues(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
-}
-
-/** Creates the {@link StepQueries}. */
-export function createStepQueries(context: Context): StepQueries {
+/** What the steps of a message have stored. */
+export async function readStepValues(
+  context: Context,
+  id: string,
+): Promise<{ step: string; text: string }[]> {
   const { cipher, hideErrorTexts } = context
-  return {
-    async stepValues(given) {
-      if (hideErrorTexts === true) throw lacksPayloads('read the values of steps')
-      const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
-      const steps = isUuid(id) ? await context.storage.inbox.steps.read(id) : []
-      const textOf = (step: StepRecord, value: string): Promise<string> =>
-        Promise.all(
-          [value, step.valueTypes ?? '{}'].map((one) => cipher.decryptText('step', one, 'brief')),
-        ).then(
-          ([text = '', notes = '{}']) =>
-            notes === '{}' ? unwrap(step, text) : withNotes({ text, notes: JSON.parse(notes) as Note }),
-          () => `[encrypted with key ${String(keyIdOf(value))}]`,
-        )
-      return Promise.all(
-        steps
-          .filter(({ value }) => value)
-          .map(async (step) => ({ step: step.name, text: await textOf(step, String(step.value)) })),
-      )
-    },
-  }
+  if (hideErrorTexts === true) throw lacksPayloads('read the values of steps')
+  const steps = isUuid(id) ? await context.storage.inbox.steps.read(id) : []
+  const textOf = (step: StepRecord, value: string): Promise<string> =>
+    Promise.all([value, step.valueTypes ?? '{}'].map((one) => cipher.decryptText('step', one, 'brief'))).then(
+      ([text = '', notes = '{}']) =>
+        notes === '{}' ? unwrap(step, text) : withNotes({ text, notes: JSON.parse(notes) as Note }),
+      () => `[encrypted with key ${String(keyIdOf(value))}]`,
+    )
+  return Promise.all(
+    steps
+      .filter(({ value }) => value)
+      .map(async (step) => ({ step: step.name, text: await textOf(step, String(step.value)) })),
+  )
 }
 
 /** Results are not parsed, which would round large numbers. */
