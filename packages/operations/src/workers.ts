@@ -12,11 +12,6 @@ import { readRequest, axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { GroupStatus, PauseRequest, Workers } from './types.ts'
 
-/** The database users of the running buses. */
-export async function instanceUsers({ store }: Context): Promise<readonly string[]> {
-  return [...new Set((await store.instances()).flatMap(({ user }) => user ?? []))]
-}
-
 /** The number of instances that run the handlers or steps of an inbox group, and of those that have paused it. */
 export function countInstances(
   instances: readonly LiveInstance[],

@@ -52,21 +52,16 @@ function mergeReturned(
 
 /** Decides which dead letters may move next, so that those of one ordering key keep their order across groups. */
 export class KeyOrder {
-  readonly #previous = new Map<DeadLetter, DeadLetter>()
+  readonly #previous = new Map<DeadLetter, DeadLetter | undefined>()
   readonly #waiting: Set<DeadLetter>
   readonly #staying = new Set<DeadLetter>()
 
   /** `letters` are all dead letters of the redrive, in the order in which they move. */
   constructor(letters: readonly DeadLetter[]) {
     this.#waiting = new Set(letters)
-    const last = new Map<string, DeadLetter>()
-    for (const letter of letters) {
-      const key = keyOf(letter)
-      if (key === undefined) continue
-      const previous = last.get(key)
-      if (previous !== undefined) this.#previous.set(letter, previous)
-      last.set(key, letter)
-    }
+    for (const [key, members] of Map.groupBy(letters, keyOf))
+      if (key !== undefined)
+        members.forEach((letter, index) => this.#previous.set(letter, members[index - 1]))
   }
 
   /** Whether a dead letter has yet to be tried. */

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { portionsOf } from '@litebus/processing/internal'
 import { notInstalled } from '../on-demand.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Schema } from './read-schema.ts'
@@ -27,12 +28,9 @@ export async function withIsSubset<T>(check: (isSubset: IsSubset) => T): Promise
     const answer = areSubsets(pairs)
     if (answer === true || pairs.length === 1)
       for (const pair of pairs) answers.set(JSON.stringify(pair), answer)
-    else askInBatches(pairs, pairs.length <= 8 ? 1 : Math.ceil(pairs.length / 4))
+    else portionsOf(pairs, pairs.length <= 8 ? 1 : Math.ceil(pairs.length / 4)).forEach(ask)
   }
-  const askInBatches = (pairs: readonly Pair[], size: number): void => {
-    for (let start = 0; start < pairs.length; start += size) ask(pairs.slice(start, start + size))
-  }
-  askInBatches([...questions.values()], pairsPerCall)
+  portionsOf(questions.values(), pairsPerCall).forEach(ask)
   if ([...answers.values()].every(Boolean)) return assumed
   return check((...pair) => {
     const key = JSON.stringify(pair)

@@ -105,3 +105,11 @@ export const explainedColumns: readonly Column<ExplainedMessage>[] = [
     value: ({ message, stepFailure }) => stepFailure?.text ?? stepFailure?.code ?? lastErrorOf(message),
   },
 ]
+
+/** The columns that follow the id of a message without its reason. */
+export const summaryColumns: readonly Column<MessageSummary>[] = [
+  { title: 'place', value: placeOf },
+  { title: 'contract', value: ({ contractName }) => contractName },
+  { title: 'state', value: stateOf },
+  { title: 'last error', value: lastErrorOf },
+]

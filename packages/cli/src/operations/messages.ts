@@ -14,7 +14,7 @@ import { json as toJson, plain, table, type Column, type Terminal, ageOf } from 
 import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
 import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
-import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
+import { idempotencyColumn, lastErrorOf, placeOf, stateOf, summaryColumns } from './message-columns.ts'
 import { commandsFor, offersRedrive } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
 import { signalCommands, stepLines, type StepValues } from './steps.ts'
@@ -30,10 +30,7 @@ const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'stored', value: ({ createdAt }) => timeOf(createdAt) },
   idempotencyColumn((row) => row),
   partitionColumn((row) => row),
-  { title: 'place', value: placeOf },
-  { title: 'contract', value: ({ contractName }) => contractName },
-  { title: 'state', value: stateOf },
-  { title: 'last error', value: lastErrorOf },
+  ...summaryColumns,
 ]
 
 /** What `find` and `trace` say if they have left out tenants. */

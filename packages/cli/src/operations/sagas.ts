@@ -12,7 +12,7 @@ import { partitionColumn } from '../partitions/column.ts'
 import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { printPage, timeOf, type Invocation } from './invocation.ts'
-import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
+import { summaryColumns } from './message-columns.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { keyOf } from './selection.ts'
 
@@ -31,10 +31,7 @@ const columns: readonly Column<SagaSummary>[] = [
 
 const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'message', value: ({ id }) => id },
-  { title: 'place', value: placeOf },
-  { title: 'contract', value: ({ contractName }) => contractName },
-  { title: 'state', value: stateOf },
-  { title: 'last error', value: lastErrorOf },
+  ...summaryColumns,
 ]
 
 /** Prints instances. */

@@ -1,15 +1,13 @@
 import { silentLogger } from '@litebus/core'
-import { createOperations } from '@litebus/operations'
 import { flagOf, installationsOf, placeOf, type Installation } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
 import { isMysqlUrl, selectorOf } from '../database-url.ts'
-import { loadEncryption } from '../load-encryption.ts'
 import { Locator } from '../locator.ts'
 import { notInstalled } from '../on-demand.ts'
 import { readSettings, type Settings } from '../settings.ts'
 import { openMysql, openPostgres } from '../storages.ts'
 import type { Invocation, Service } from './invocation.ts'
-import { cliWords } from '../words.ts'
+import { openOperations } from './options.ts'
 
 /** Opens the services of the selected database, and of those that the config files name. `opened` closes them. */
 export async function openServices(
@@ -31,7 +29,6 @@ export async function openServices(
   const services = new Map<string, Service>()
   const seen = new Set<string>()
   for (const source of sources) {
-    const encryption = await loadEncryption(source.settings)
     for (const { place, service, storage } of await openInstallations(source.settings, opened)) {
       const located: Settings = { ...source.settings, [selectorOf(source.settings.database)]: place }
       const { database, exported, schema, tablePrefix } = located
@@ -42,7 +39,7 @@ export async function openServices(
       const selection = { service, [flagOf(source.settings)]: service === undefined && place }
       services.set(services.has(name) ? `${name} (${String(services.size + 1)})` : name, {
         storage,
-        operations: createOperations({ storage, logger: silentLogger, words: cliWords, ...encryption }),
+        operations: await openOperations({ storage, settings: source.settings }),
         scope: { ...source.scope, ...(exported === undefined && selection) },
       })
     }

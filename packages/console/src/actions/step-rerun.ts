@@ -1,17 +1,7 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import { definedOptions } from '@litebus/core/internal'
 import type { PlannedStep, StepRerunRequest } from '@litebus/operations'
-import {
-  button,
-  buttons,
-  card,
-  choiceButton,
-  currentUrl,
-  link,
-  table,
-  urlOf,
-  type Query,
-} from '../ui/components.ts'
+import { button, buttons, card, choiceButton, currentUrl, link, table, type Query } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
@@ -42,11 +32,6 @@ export function stepRerunOf(query: URLSearchParams): StepRerunRequest | undefine
     alone: query.get('alone') === 'on' || undefined,
     renew: query.getAll('renew-step'),
   }
-}
-
-/** The URL of the plan for one message. */
-export function stepRerunUrl(id: string, step: string): string {
-  return urlOf('rerun', { id, 'from-step': step, again: 'on' })
 }
 
 /** The steps of a plan, each with the choices to keep it and to renew it. */

@@ -70,9 +70,9 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const nearby =
     items.length === 0 && next === undefined ? await findNearby(operations, selection).catch(() => []) : []
   const isNewestFirst =
-    [selection.state, selection.outcome].some(
-      (one) => one === 'succeeded' || one === 'succeededAfterCancel',
-    ) || (selection.handledFrom ?? selection.handledBefore) !== undefined
+    selection.state === 'succeeded' ||
+    selection.outcome?.startsWith('succeeded') === true ||
+    (selection.handledFrom ?? selection.handledBefore) !== undefined
   const search = element('input', {
     type: 'search',
     name: 'find',

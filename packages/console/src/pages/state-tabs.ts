@@ -1,6 +1,7 @@
 /* The tabs of the message list. Their counts come with a request of their own, so that the list does not wait for them. */
+import { definedOptions } from '@litebus/core/internal'
 import type { BoundedCount, MessageSelection } from '@litebus/operations'
-import { readSelection, selectionBy, selectionUrl, unfinished, isOfUnfinished } from '../actions/selection.ts'
+import { isOfUnfinished, readSelection, selectionUrl, unfinished } from '../actions/selection.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
@@ -24,7 +25,7 @@ function tabsOf(selection: MessageSelection): Tab[] {
   const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Tab => ({
     label,
     isCurrent,
-    selection: selectionBy({
+    selection: definedOptions<MessageSelection>({
       ...selection,
       ...stateless,
       ...(filters.state !== 'succeeded' && timeless),

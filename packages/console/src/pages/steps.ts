@@ -1,6 +1,5 @@
 import type { MessageDetails, MessageSummary, StepSummary, MessageAction } from '@litebus/operations'
 import { mayPerform } from '../actions/links.ts'
-import { stepRerunUrl } from '../actions/step-rerun.ts'
 import {
   buttons,
   card,
@@ -215,7 +214,7 @@ function linksOf(
   return [
     mayRerun &&
       (state === 'finished' || state === 'failed') &&
-      link(stepRerunUrl(id, step), 'Rerun from here…'),
+      link(urlOf('rerun', { id, 'from-step': step, again: 'on' }), 'Rerun from here…'),
     // A branch can wait for a signal beside the current step. A dead letter takes one only for its redrive.
     offered.includes('cancel') &&
       mayPerform(visit, 'signal') &&

@@ -1,5 +1,5 @@
 import { InvalidOperationError } from '@litebus/core'
-import type { RedrivePlan, RedriveRequest } from '@litebus/redrive'
+import type { Approval, RedrivePlan, RedriveRequest } from '@litebus/redrive'
 import { readRequest } from '../arguments.ts'
 import { withSelection } from '../audit.ts'
 import { describeNote } from '../notes/describe.ts'
@@ -18,7 +18,7 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
     filter,
     ...openRedrive(context, selection && readRequest('selection', selection)),
   })
-  const openToChange = async (plan: RedrivePlan) => {
+  const openToChange = async <T extends { readonly approval: Approval }>(plan: RedrivePlan, options: T) => {
     const onBroker = plan.groups.filter(({ place }) => places.some(({ name }) => name === place))
     if (onBroker.length > 0 && credentials === undefined)
       throw new InvalidOperationError(
@@ -30,7 +30,8 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
         `${describeNote(users.refusal, words)}. Nothing of this plan was changed`,
       )
     const { selection, ...request }: RedriveRequest & Narrowing = plan.request
-    return { redrive: openRedrive(context, selection, users).redrive, own: { ...plan, request }, selection }
+    const { redrive } = openRedrive(context, selection, users)
+    return { redrive, given: [{ ...plan, request }, withSelection(options, plan, selection)] as const }
   }
   return {
     deadLetters: {
@@ -54,14 +55,8 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
           notes: [...plan.notes, ...said([...notes, ...(await noteOnPauses(context, plan))])],
         }
       },
-      async execute(plan, options) {
-        const { redrive, own, selection } = await openToChange(plan)
-        return redrive.execute(own, withSelection(options, own, selection))
-      },
-      async purge(plan, options) {
-        const { redrive, own, selection } = await openToChange(plan)
-        return redrive.purge(own, withSelection(options, own, selection))
-      },
+      execute: (...call) => openToChange(...call).then(({ redrive, given }) => redrive.execute(...given)),
+      purge: (...call) => openToChange(...call).then(({ redrive, given }) => redrive.purge(...given)),
     },
     async redriveRefusal() {
       const refusal = await refusalOfRole(context)

@@ -1,7 +1,6 @@
 /* Keeps the application's own database role from repeating or deleting work, unless `allowApplicationRole` is set. */
 import { note, type Note } from '../notes/note.ts'
 import type { Context } from '../options.ts'
-import { instanceUsers } from '../workers.ts'
 
 /** The users that the guard compares. */
 export interface Users {
@@ -18,7 +17,7 @@ export async function readUsers(context: Context): Promise<Users> {
   if (partitioned !== undefined)
     return (await partitioned.each.read(readUsers)).reduce((a, b) => (a.refusal === undefined ? b : a))
   const principal = (await store.user?.()) ?? context.principal
-  const application = credentials?.application ?? (await instanceUsers(context))
+  const application = credentials?.application ?? (await store.instances()).flatMap(({ user }) => user ?? [])
   return { principal, application, refusal: refusalOf(principal, application) }
 }
 

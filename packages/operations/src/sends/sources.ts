@@ -2,19 +2,12 @@
  * The two ways to get the rows that `bus.send` would write. A bus builds them itself. Without one, they are built from what
  * the running instances report, which is possible only if those agree, and no code of the application shapes the rows.
  */
-import {
-  ArgumentError,
-  InvalidOperationError,
-  type MessageContract,
-  type SendOptions,
-  type InboxStore,
-} from '@litebus/core'
+import { ArgumentError, InvalidOperationError, type SendOptions } from '@litebus/core'
 import type { NewMessage, ServiceInstance, SubscriptionSnapshot } from '@litebus/core/adapter'
 import { copyForGroup, sagaPrefix } from '@litebus/core/internal'
 import { createMessageWriter, cipherOf, internalsOf, type SendDrafts } from '@litebus/processing/internal'
-import type { Context } from '../options.ts'
+import type { StoreContext } from '../options.ts'
 import type { SendableContract } from './types.ts'
-import { onlyStoreOf } from '../partitions/each-store.ts'
 import { optionIn } from '../notes/words.ts'
 
 /** A contract, and how its rows are built. */
@@ -38,13 +31,10 @@ interface Service {
 type Way = Omit<Source, 'name' | 'groups'>
 
 /** The contracts that have a handler according to one store. */
-export async function readSources(
-  context: Context,
-  { bus, contracts }: Pick<Context, 'bus' | 'contracts'>,
-): Promise<Source[]> {
-  const { subscriptions: store } = onlyStoreOf(context).storage
+export async function readSources(context: StoreContext): Promise<Source[]> {
+  const { bus, storage } = context
   const instances = await context.store.instances()
-  const recorded = await store.read()
+  const recorded = await storage.subscriptions.read()
   const service = { instances, recorded }
   const drafts = bus && (await draftsOf(bus, instances))
   const handlers = [
@@ -57,7 +47,7 @@ export async function readSources(
     .map(([name, own]) => ({
       name,
       groups: [...new Set(own.map(({ group }) => group))],
-      ...(drafts ? byBus(name, drafts, service) : byReports(name, context, contracts, service)),
+      ...(drafts ? byBus(name, drafts, service) : byReports(name, context, service)),
     }))
 }
 
@@ -95,12 +85,7 @@ function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Servic
   }
 }
 
-function byReports(
-  name: string,
-  context: Context,
-  contracts: readonly MessageContract<unknown>[],
-  { instances, recorded }: Service,
-): Way {
+function byReports(name: string, context: StoreContext, { instances, recorded }: Service): Way {
   const reports = instances.flatMap(({ localSends: all }) =>
     all ? all.contracts.filter((one) => one.name === name).map((one) => ({ ...all, ...one })) : [],
   )
@@ -136,7 +121,7 @@ function byReports(
     return refused(
       `expected a current encryption key, since the service encrypts, found none: give this tool the encryption of the service${optionIn(context.words, 'encryption')}`,
     )
-  const known = contracts.filter((one) => one.name === name)
+  const known = context.contracts.filter((one) => one.name === name)
   const limits = reports.map((one) => one.maxMessageBytes).filter((bytes) => bytes > 0)
   const maxMessageBytes = limits.length === 0 ? 0 : Math.min(...limits)
   return {
@@ -152,7 +137,7 @@ function byReports(
         )
       const message = await createMessageWriter('inbox', {
         // The writer only prepares the message.
-        store: homeInboxOf(context),
+        store: context.storage.inbox,
         contracts: [contract],
         maxMessageBytes,
         logger: context.logger,
@@ -190,8 +175,4 @@ function versionsOf(contracts: readonly { readonly version: number }[]): number[
 
 function textOf(lineages: Readonly<Record<string, string>>): string {
   return JSON.stringify(Object.entries(lineages).sort(([a], [b]) => (a < b ? -1 : 1)))
-}
-
-function homeInboxOf(context: Context): InboxStore {
-  return (context.partitioned?.each.ports()[0] ?? onlyStoreOf(context)).storage.inbox
 }

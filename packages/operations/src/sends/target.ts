@@ -1,13 +1,13 @@
 /* The store into which a new job goes. */
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import type { MessageAppender, NewMessage, Partitions } from '@litebus/core/adapter'
-import type { Context } from '../options.ts'
+import type { Context, StoreContext } from '../options.ts'
 import type { OperationsStorage } from '../storage.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
 
 /** One store, or the partition of a tenant. */
 export interface Target {
-  readonly context: Context
+  readonly context: StoreContext
   readonly partition: string | undefined
   /** Whether the jobs of a tenant belong here. */
   readonly holds: (tenant: string | undefined) => boolean
@@ -17,13 +17,15 @@ export interface Target {
 /** @throws ArgumentError or InvalidOperationError unless exactly one partition has the tenant. */
 export async function targetOf(context: Context, tenant: string | undefined): Promise<Target> {
   const { partitioned } = context
-  if (partitioned === undefined)
+  if (partitioned === undefined) {
+    const own = onlyStoreOf(context)
     return {
-      context,
+      context: own,
       partition: undefined,
       holds: () => true,
-      append: (rows) => onlyStoreOf(context).storage.inbox.append(rows),
+      append: (rows) => own.storage.inbox.append(rows),
     }
+  }
   const { partitions, only } = partitioned.reach
   const partition = partitionOf(partitions, tenant)
   if (partition === undefined)
