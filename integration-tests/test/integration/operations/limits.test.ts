@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
+import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
@@ -125,4 +126,16 @@ it('set-limits refuses invalid values, and a role that may only read', async () 
   const reader = await billing.createRole(readGrants)
   expect((await billing.cliAs(reader.url)(...command, '--rate', 'none')).code).toBe(1)
   expect(await billing.storage.control.limits.current()).toEqual([])
+})
+
+it('the CLI shows no running count for a group that has only steps', async () => {
+  await using billing = await openInstallation()
+  const handle = () => Promise.resolve()
+  await billing.start({
+    groups: { ai: { stepsOnly: true, rateLimit: hourly } },
+    handlers: [defineWorkflow({ contract: job, handle })],
+  })
+  const { out } = await billing.cli('groups')
+  expect(out).toMatch(/^ai +1 +0 +- /mu)
+  expect(out).toMatch(/^default +1 +0 +0 /mu)
 })
