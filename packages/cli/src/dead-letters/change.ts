@@ -32,7 +32,9 @@ export async function redrive(command: LetterCommand, howToRepeat = 'repeat this
   // The process may have been killed in its last batch, whose audit is then incomplete.
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
-  return ifApproved(plan, tool, movedBefore, (approval) => move(plan, tool, { approval, upTo, howToRepeat }))
+  return await ifApproved(plan, tool, movedBefore, (approval) =>
+    move(plan, tool, { approval, upTo, howToRepeat }),
+  )
 }
 
 /** Prints a plan and, unless the command ends there, has it approved and calls `change`. Returns whether nothing is left. */
@@ -166,7 +168,7 @@ export async function purge(command: LetterCommand): Promise<boolean> {
   const { terminal, json, options } = command
   await using tool = await openTool(command, options.dryRun !== true)
   const plan = await tool.redrive.plan({ ...(await resolveFilter(tool)), forPurge: true })
-  return ifApproved(plan, tool, 0, async (approval) => {
+  return await ifApproved(plan, tool, 0, async (approval) => {
     let [planned, purged] = [0, 0]
     const last = await inRounds(plan, { ...tool, upTo: options.upTo }, async (round) => {
       const earlier = purged
