@@ -1,23 +1,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import {
-  required,
-  type ActionRecord,
-  type LimitChange,
-  type LimitOverride,
-  type LimitPatch,
-  type LiveInstance,
-  type ProcessorLimits,
+import type {
+  LimitChange,
+  LimitOverride,
+  LimitPatch,
+  LiveInstance,
+  ProcessorLimits,
 } from '@litebus/core/adapter'
 import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
 import { limitReportsOf } from '@litebus/processing/internal'
-import type { AlarmEntry } from './alarms.ts'
-import { readShape, textRule } from './arguments.ts'
+import { readShape, text } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
-import type { ReplayEntry } from './replay/types.ts'
-import type { AuditCriteria } from './selection/criteria.ts'
-import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { countInstances, requireGroup } from './workers.ts'
 
 /** Names a handler group, and who changes its limits for what reason. */
@@ -49,17 +43,12 @@ export interface LimitOperations {
   setLimits(request: LimitRequest & LimitPatch): Promise<void>
   /** Returns to the limits in the code. */
   resetLimits(request: LimitRequest): Promise<void>
-  /** Like `auditLog`, with acknowledgements and changes of limits, and with one entry for all batches of an action. Minor releases add kinds of entries. */
-  auditTrail(
-    page?: PageRequest & AuditCriteria,
-  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry>>
 }
 
-const text = textRule(required.kind('text'))
 const requestShape = { group: text, actor: text, reason: text }
 
 /** Creates the operations on limits. */
-export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
+export function createLimitOperations(context: Context): LimitOperations {
   const { limits: log } = context.control
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
     await requireGroup(context, group)
@@ -80,11 +69,10 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
         throw new InvalidOperationError(
           'expected a single store for globalConcurrency and rateLimit, found partitions, each of which would apply the whole limit: set concurrency instead',
         )
-      const instances = await context.store.instances()
-      const hasOnlySteps =
-        instances.some(({ stepGroups }) => stepGroups?.includes(request.group)) &&
-        !instances.some(({ groups }) => groups?.includes(request.group))
-      if (typeof patch.concurrency === 'number' && hasOnlySteps)
+      if (
+        typeof patch.concurrency === 'number' &&
+        hasOnlySteps(await context.store.instances(), request.group)
+      )
         throw new InvalidOperationError(
           `The group ${request.group} has only steps, which run in the slots of their workflows: set concurrency for the group of the workflow, or set globalConcurrency`,
         )
@@ -97,6 +85,12 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
         rateLimit: null,
       }),
   }
+}
+
+/** Whether a group has no handler, but only steps, which run in the slots of their workflows. */
+export function hasOnlySteps(instances: readonly LiveInstance[], group: string): boolean {
+  const isIn = (list: 'groups' | 'stepGroups'): boolean => instances.some((one) => one[list]?.includes(group))
+  return isIn('stepGroups') && !isIn('groups')
 }
 
 /** Checks the values by the rules of the options that they replace. */

@@ -11,13 +11,19 @@ import type {
 } from '@litebus/core/adapter'
 import type { Stall } from '@litebus/processing/internal'
 import type { Actions } from './actions/types.ts'
-import type { AlarmOperations } from './alarms.ts'
+import type { AlarmEntry } from './alarms.ts'
 import type { KeyInUse } from './encryption/keys-in-use.ts'
 import type { ErasureOperations } from './erasure-types.ts'
-import type { LimitOperations } from './limits.ts'
+import type { LimitEntry, LimitOperations } from './limits.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'
 import type { SagaOperations } from './sagas.ts'
-import type { Criteria, FailureCriteria, TimerCriteria, KeyCriteria } from './selection/criteria.ts'
+import type {
+  AuditCriteria,
+  Criteria,
+  FailureCriteria,
+  KeyCriteria,
+  TimerCriteria,
+} from './selection/criteria.ts'
 import type { ListQueries } from './selection/list-queries.ts'
 import type { SendQueries } from './sends/types.ts'
 import type {
@@ -41,24 +47,20 @@ import type {
   Page,
   PageRequest,
   PauseRequest,
-  Schedule,
   Workers,
 } from './types.ts'
-import type { StepQueries } from './workflows/step-queries.ts'
 import { type Redrive, type RedrivePlan, type RedriveRequest } from '@litebus/redrive'
 
 /** What operators can see and do. Invalid arguments are rejected with an `ArgumentError`. */
 export interface Operations
   extends
     Actions,
-    AlarmOperations,
     ErasureOperations,
     LimitOperations,
     ListQueries,
     ReplayOperations,
     SagaOperations,
-    SendQueries,
-    StepQueries {
+    SendQueries {
   /** Counts messages and instances. */
   overview(): Promise<Overview>
   /**
@@ -72,16 +74,22 @@ export interface Operations
   message(axis: Axis, id: string): Promise<MessageDetails | undefined>
   /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */
   payload(axis: Axis, id: string): Promise<MessagePayload | undefined>
+  /**
+   * What the steps of a message have stored: a value, an error, a signal or the outcomes of children. This is payload.
+   *
+   * @throws InvalidOperationError with `hideErrorTexts`.
+   */
+  stepValues(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
   /** Lists the blocked ordering keys of inbox and outbox. */
   blockedKeys(page?: PageRequest & KeyCriteria): Promise<Page<BlockedKey>>
   /** Lists the running buses and the handler groups. */
   workers(): Promise<Workers>
   /** Lists pending timers, earliest first, optionally those of one business key. */
   timers(request?: PageRequest & TimerCriteria): Promise<Page<PendingTimer>>
-  /** Lists the schedules. */
-  schedules(): Promise<readonly Schedule[]>
-  /** Lists redrives, purges, pauses and resumes, newest first. */
-  audit(page?: PageRequest): Promise<Page<AuditEntry>>
+  /** Lists what operators have done, newest first, with one entry for all batches of an action. Minor releases add kinds of entries. */
+  auditTrail(
+    page?: PageRequest & AuditCriteria,
+  ): Promise<Page<AuditEntry | ReplayEntry | ActionRecord | LimitEntry | AlarmEntry>>
   /**
    * Stops all instances from starting handlers, within a few seconds and across restarts. Running handlers finish, and
    * messages are still received and published. An unknown group is rejected.
@@ -89,6 +97,11 @@ export interface Operations
   pause(request: PauseRequest): Promise<void>
   /** Ends the pause of a group, or that of the service. Each pause is ended separately. */
   resume(request: PauseRequest): Promise<void>
+  /**
+   * Ends the alarm of a stream or queue on all instances within 20 seconds, and releases held events. A later loss is
+   * reported again. For a queue that another database may own, it lets this database read the queue. A name without an alarm is rejected with an `ArgumentError`.
+   */
+  acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
   /** Checks the installation. A healthy one has no findings. */
   doctor(): Promise<readonly Finding[]>
   /** The dead letters of the places `inbox` and `outbox`, and of the `places` option. */
@@ -116,8 +129,6 @@ export interface Operations
   encryptionKeys(): Promise<readonly KeyInUse[]>
   /** Lists the schedules by name. */
   scheduleStates(page?: PageRequest): Promise<Page<ScheduleOverview>>
-  /** The entries of `audit` together with those of `act` and `replay`, newest first. Each batch of an action has its own. */
-  auditLog(page?: PageRequest): Promise<Page<AuditEntry | ReplayEntry | ActionRecord>>
   /** The stored counts in up to 60 equal intervals, oldest first. The last one includes the present. */
   history(request?: HistoryRequest): Promise<readonly HistoryPoint[]>
   /** Lists the dead letters of a store that were redriven or purged in the last 30 days, except cancelled messages. */

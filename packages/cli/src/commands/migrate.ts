@@ -1,10 +1,9 @@
-import { silentLogger, type Logger } from '@litebus/core'
 import { errorType } from '@litebus/core/internal'
 import { openDatabase, openPostgres, type Migratable } from '../storages.ts'
 import type { ExportedStorage } from '../exported-storage.ts'
 import type { PartitionedStorage } from '../partitions/storage.ts'
 import type { Settings } from '../settings.ts'
-import { json as toJson, plain, type Terminal } from '../terminal.ts'
+import { json as toJson, plain, warningsTo, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
 interface MigrateOptions {
@@ -16,13 +15,13 @@ interface MigrateOptions {
 export async function migrate(
   settings: Settings,
   terminal: Terminal,
-  { json, sql }: MigrateOptions,
+  options: MigrateOptions,
 ): Promise<boolean | void> {
   const { exported } = settings
   if (exported?.partitions !== undefined)
-    return migratePartitions({ ...exported, partitions: exported.partitions }, terminal, { json, sql })
-  if (exported !== undefined) return migrateExported(exported, terminal, { json, sql })
-  if (sql && settings.database === undefined) {
+    return migratePartitions({ ...exported, partitions: exported.partitions }, terminal, options)
+  if (exported !== undefined) return migrateExported(exported, terminal, options)
+  if (options.sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
     await using offline = await openPostgres({ ...settings, database: 'postgres://' })
     terminal.out(
@@ -31,7 +30,7 @@ export async function migrate(
     return
   }
   await using storage = await openDatabase(settings, warningsTo(terminal))
-  await migrateSchema(storage.schema, terminal, { json, sql })
+  await migrateSchema(storage.schema, terminal, options)
 }
 
 /** Migrates the single store of a module. Only a schema with the members of PostgreSQL's and MySQL's tells its versions and its SQL. */
@@ -86,16 +85,6 @@ async function migratePartitions(
     }
   if (json && !sql) terminal.out(toJson({ partitions: results }))
   return failures === 0
-}
-
-/** A logger that prints what a migration waits for. */
-export function warningsTo(terminal: Pick<Terminal, 'err'>): Logger {
-  return {
-    ...silentLogger,
-    warn(text, fields = {}) {
-      terminal.err(`${text} ${toJson(fields)}`)
-    },
-  }
 }
 
 /** Like {@link migrate}, for any installation. */

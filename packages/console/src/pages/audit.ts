@@ -12,9 +12,18 @@ import { nameOfEntry, describeLimits, describeEffects, totalOf } from '@litebus/
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/result.ts'
 import { readSelection } from '../actions/selection.ts'
-import { badge, card, detail, link, pager, relativeTime, table, urlOf } from '../ui/components.ts'
+import {
+  badge,
+  card,
+  detail,
+  link,
+  linkToMessage,
+  pagedTable,
+  relativeTime,
+  urlOf,
+} from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { counted, formatTime, formatCount } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
@@ -50,15 +59,11 @@ const actionChoices = [
 const withoutMessage = new Set(['purge', 'moveTimer', 'cancelTimer'])
 
 export async function auditPage(visit: Visit): Promise<View> {
-  const page = requestedPage(visit)
   const { from, before } = readSelection(visit.query)
   const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
-  const { items, next } = await visit.read(
-    visit.operations.auditTrail({
-      ...page,
-      ...definedOptions<AuditCriteria>({ from, before, action, actor }),
-    }),
-  )
+  const criteria = definedOptions<AuditCriteria>({ from, before, action, actor })
+  const page = await visit.operations.auditTrail({ ...criteria, ...requestedPage(visit) })
+  const whenEmpty = isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'
   return {
     heading: 'Audit',
     refreshMs: 3 * refreshMs,
@@ -67,25 +72,20 @@ export async function auditPage(visit: Visit): Promise<View> {
       card(
         'Actions of operators, newest first',
         filterBar(visit, filters, { options: { action: actionChoices } }),
-        table(
-          items,
-          noMatch(next, isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'),
-          {
-            Action: (entry) =>
-              'messageIds' in entry
-                ? badge(
-                    tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                    labelOf(nameOfEntry(entry)).toLowerCase(),
-                  )
-                : badge(tones[entry.action], nameOfEntry(entry).replace('Limits', ' limits')),
-            Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
-            Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
-            Actor: (entry) => entry.actor,
-            Reason: ({ reason }) => reason,
-            When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
-          },
-        ),
-        pager(visit, next),
+        pagedTable(visit, page, whenEmpty, {
+          Action: (entry) =>
+            'messageIds' in entry
+              ? badge(
+                  tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
+                  labelOf(nameOfEntry(entry)).toLowerCase(),
+                )
+              : badge(tones[entry.action], nameOfEntry(entry).replace('Limits', ' limits')),
+          Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
+          Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
+          Actor: (entry) => entry.actor,
+          Reason: ({ reason }) => reason,
+          When: ({ at }) => [relativeTime(at, visit), detail(formatTime(at))],
+        }),
       ),
     ],
   }
@@ -102,7 +102,7 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
       detail(
         count === 0
           ? 'No new job is recorded.'
-          : tag('code', link(urlOf('message', { axis: 'inbox', id: redriveId }), redriveId)),
+          : tag('code', linkToMessage({ axis: 'inbox', id: redriveId }, redriveId)),
       ),
     ]
   const url = runs.get(redriveId)?.url

@@ -1,9 +1,10 @@
 import { definedOptions } from '@litebus/core/internal'
 import type { FailureCriteria } from '@litebus/operations'
+import { collect, sumOf } from '@litebus/operations/internal'
 import { readSelection, storeOf } from '../actions/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
-import { card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { card, choices, detail, link, pagedTable, urlOf } from '../ui/components.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { tag } from '../ui/elements.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
@@ -17,17 +18,15 @@ export async function historyPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
   const { ids, group, contract, error, from, before } = readSelection(visit.query)
   const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
-  const [points, failures] = await visit.read(
-    Promise.all([
-      operations.history({ axis, windowMs, ...(group !== undefined && { group }) }),
-      operations.pastFailures(axis, {
-        ...requestedPage(visit),
-        ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
-      }),
-    ]),
-  )
-  const total = (field: 'succeeded' | 'deadLettered'): number =>
-    points.reduce((sum, point) => sum + point[field], 0)
+  const [points, failures] = await Promise.all([
+    operations.history({ axis, windowMs, ...(group !== undefined && { group }) }),
+    operations.pastFailures(axis, {
+      ...requestedPage(visit),
+      ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
+    }),
+  ])
+  const total = (field: 'succeeded' | 'deadLettered'): number => sumOf(collect(points, field))
+  const whenEmpty = isFiltered(visit, filters) ? 'No past failure matches.' : 'No past failures.'
   return {
     heading: 'History',
     refreshMs: 12 * refreshMs,
@@ -48,22 +47,13 @@ export async function historyPage(visit: Visit): Promise<View> {
           '.',
         ),
         filterBar(visit, filters),
-        table(
-          failures.items,
-          noMatch(
-            failures.next,
-            isFiltered(visit, filters) ? 'No past failure matches.' : 'No past failures.',
-          ),
-          {
-            Message: (failure) => messageLink({ ...failure, axis }),
-            Group: (failure) => failure.group,
-            Partition: (failure) => failure.partition,
-            Failure: lastFailure,
-            'Dead-lettered': ({ at }) => formatTime(at),
-          },
-          { oneLine: 'Failure' },
-        ),
-        pager(visit, failures.next),
+        pagedTable(visit, { ...failures, oneLine: 'Failure' }, whenEmpty, {
+          Message: (failure) => messageLink({ ...failure, axis }),
+          Group: (failure) => failure.group,
+          Partition: (failure) => failure.partition,
+          Failure: lastFailure,
+          'Dead-lettered': ({ at }) => formatTime(at),
+        }),
       ),
     ],
   }

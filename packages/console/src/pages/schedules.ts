@@ -8,6 +8,9 @@ import {
   card,
   detail,
   link,
+  linkToMessage,
+  noMatch,
+  pagedTable,
   pager,
   relativeTime,
   table,
@@ -15,7 +18,7 @@ import {
   type Tone,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { filterBar, isFiltered } from '../ui/filters.ts'
 import { formatTime } from '../ui/format.ts'
 import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
@@ -32,34 +35,27 @@ const states: Record<ScheduleState, { tone: Tone; label: string; text?: string }
 }
 
 export async function schedulesPage(visit: Visit): Promise<View> {
-  const { operations, query, read } = visit
+  const { operations, query } = visit
   const key = query.get('q') || undefined
   const { contract, tenant, encryptionKey, from, before } = readSelection(query)
+  const criteria = definedOptions<TimerCriteria>({ contract, tenant, encryptionKey, from, before })
   // An index finds a whole key. A part of one is looked for page by page.
-  const isWhole = key === undefined || (await read(operations.timers({ key, limit: 1 }))).items.length > 0
-  const [schedules, timers] = await read(
-    Promise.all([
-      operations.scheduleStates(requestedPage(visit, cursor)),
-      operations.timers({
-        ...requestedPage(visit),
-        ...definedOptions<TimerCriteria>({
-          ...(isWhole ? { key } : { keyContains: key.trim() }),
-          contract,
-          tenant,
-          encryptionKey,
-          from,
-          before,
-        }),
-      }),
-    ]),
-  )
+  const isWhole = key === undefined || (await operations.timers({ key, limit: 1 })).items.length > 0
+  const [schedules, timers] = await Promise.all([
+    operations.scheduleStates(requestedPage(visit, cursor)),
+    operations.timers({
+      ...requestedPage(visit),
+      ...criteria,
+      ...(key && (isWhole ? { key } : { keyContains: key.trim() })),
+    }),
+  ])
   return {
     heading: 'Schedules and timers',
     refreshMs,
     content: [
       card(
         'Schedules',
-        table(schedules.items, 'No schedules.', {
+        pagedTable(visit, { ...schedules, cursor }, 'No schedules.', {
           Name: ({ name, expression }) => [name, detail(tag('code', expression))],
           State: ({ state, isRequested }) => [
             badge(states[state].tone, states[state].label),
@@ -71,10 +67,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
           'Last tick': ({ lastAt }) => relativeTime(lastAt, visit) ?? 'never',
           'Last message': ({ last }) =>
             last && [
-              link(
-                urlOf('message', { axis: last.message.axis, id: last.message.id }),
-                last.message.contractName,
-              ),
+              linkToMessage(last.message, last.message.contractName),
               ' ',
               stateBadge(last.message, last.reason),
               reasonText(last.reason),
@@ -84,7 +77,6 @@ export async function schedulesPage(visit: Visit): Promise<View> {
             lastError && [lastError.text, detail(relativeTime(lastError.at, visit))],
           Action: ({ name, state }) => state !== 'retired' && offer(visit, 'runSchedule', { name }),
         }),
-        pager(visit, schedules.next, cursor),
       ),
       card(
         'Pending timers',
@@ -94,9 +86,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
           timers.items,
           isFiltered(visit, filters)
             ? noMatch(timers.next, 'No pending timer matches.')
-            : key === undefined
-              ? 'No pending timers.'
-              : 'No pending timer has this key.',
+            : 'No pending timers.',
         ),
         key !== undefined && link(urlOf('search', { q: key }), 'Find the messages of its fired timers'),
         pager(visit, timers.next),

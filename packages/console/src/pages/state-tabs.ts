@@ -1,6 +1,7 @@
 /* The tabs of the message list. Their counts come with a request of their own, so that the list does not wait for them. */
+import { definedOptions } from '@litebus/core/internal'
 import type { BoundedCount, MessageSelection } from '@litebus/operations'
-import { readSelection, selectionBy, selectionUrl, unfinished, isOfUnfinished } from '../actions/selection.ts'
+import { isOfUnfinished, readSelection, selectionUrl, unfinished } from '../actions/selection.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
@@ -24,12 +25,12 @@ function tabsOf(selection: MessageSelection): Tab[] {
   const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Tab => ({
     label,
     isCurrent,
-    selection: selectionBy({
+    selection: definedOptions<MessageSelection>({
       ...selection,
       ...stateless,
       ...(filters.state !== 'succeeded' && timeless),
-      // Only dead letters have a cause.
-      ...(filters.state !== 'parked' && { cause: undefined }),
+      // Only dead letters and cancelled messages have a cause.
+      ...(filters.state !== 'parked' && filters.outcome !== 'cancelled' && { cause: undefined }),
       ...filters,
     }),
   })
@@ -68,7 +69,7 @@ export function stateTabs(page: string, selection: MessageSelection, listed: Bou
 }
 
 /** Counts one tab after another, which leaves the other connections to the lists. */
-export async function tabCountSlots({ query, operations, read }: Visit): Promise<Slots> {
+export async function tabCountSlots({ query, operations }: Visit): Promise<Slots> {
   const selection = readSelection(query)
   const listed = Math.max(0, Math.trunc(Number(query.get('exactly') ?? query.get('at-least'))) || 0)
   const end = performance.now() + budgetMs
@@ -77,7 +78,7 @@ export async function tabCountSlots({ query, operations, read }: Visit): Promise
     // The list may have found rows that a bounded count does not reach.
     const isListed = selectionUrl('', own) === selectionUrl('', selection)
     const known = { count: isListed ? listed : 0, isExact: isListed && query.has('exactly') }
-    const found = known.isExact || performance.now() > end ? known : await read(operations.count(own))
+    const found = known.isExact || performance.now() > end ? known : await operations.count(own)
     slots.set(`count ${label}`, countLabel(found.isExact || found.count > known.count ? found : known))
   }
   return slots

@@ -6,20 +6,20 @@ import {
   badge,
   card,
   detail,
+  inputField,
   notice,
-  pager,
+  pagedTable,
   relativeTime,
-  table,
   urlOf,
 } from '../ui/components.ts'
-import { element, tag, type Content } from '../ui/elements.ts'
+import { tag, type Content } from '../ui/elements.ts'
 import { formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 /** The replays of all operators, with their progress. */
 export async function replaysPage(visit: Visit): Promise<View> {
   const { replays, access } = visit
-  const { items, next } = await visit.read(visit.operations.replays(requestedPage(visit)))
+  const page = await visit.operations.replays(requestedPage(visit))
   const actionOf = ({ id }: Replay): Content =>
     replays.has(id)
       ? actionForm(urlOf('stop-replay', { id }), 'Stop')
@@ -32,7 +32,7 @@ export async function replaysPage(visit: Visit): Promise<View> {
       replays.problem && notice('bad', replays.problem),
       card(
         'Newest first',
-        table(items, 'Nothing has been replayed.', {
+        pagedTable(visit, page, 'Nothing has been replayed.', {
           Selection: selectionOf,
           State: (replay) => stateOf(replay, visit),
           Done: ({ queued, pending, blocked }) => queued - pending - blocked,
@@ -47,7 +47,6 @@ export async function replaysPage(visit: Visit): Promise<View> {
           ],
           Action: (replay) => !replay.isFinished && access.permissions.includes('act') && actionOf(replay),
         }),
-        pager(visit, next),
       ),
     ],
   }
@@ -104,11 +103,10 @@ export async function stopReplay({ replays, query }: Visit): Promise<string> {
 }
 
 export function rateField(): Content {
-  return tag(
-    'label',
+  return inputField(
     'Messages per second',
-    element('input', { name: 'rate', inputmode: 'numeric', autocomplete: 'off' }),
-    detail('If empty, there is no limit.'),
+    { name: 'rate', inputmode: 'numeric' },
+    'If empty, there is no limit.',
   )
 }
 

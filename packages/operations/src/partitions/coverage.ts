@@ -8,21 +8,21 @@ import { optionIn } from '../notes/words.ts'
 
 type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
-type Around = (name: string, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
+type Around = (name: Name, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
 
-/** The changes that depend on what they read, and their dry runs. They reject if a partition is unavailable. */
-const strict: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
+type Name = keyof Operations | `deadLetters.${keyof Redrive}`
+
+/** The changes that depend on what they read. */
+const planned: Name[] = ['act', 'erase', 'replay', 'resumeReplay', 'deadLetters.execute', 'deadLetters.purge']
+
+/** Those changes, and their dry runs. They reject if a partition is unavailable. */
+const strict = new Set<Name>([
+  ...planned,
   'preview',
   'effectsOf',
-  'act',
   'previewErasure',
-  'erase',
   'planReplay',
-  'replay',
-  'resumeReplay',
   'deadLetters.plan',
-  'deadLetters.execute',
-  'deadLetters.purge',
 ])
 
 /** Builds operations whose calls reach all partitions, or refuse a store that is only one of several. */
@@ -31,14 +31,20 @@ export function withPartitionFanOut(context: Context, build: (context: Context) 
   const around = context.partitioned
     ? acrossPartitions(context, context.partitioned, build)
     : onSingleStore(context, operations)
+  return withEachCall(operations, around)
+}
+
+/** A copy of some operations in which each method goes through `around`. */
+export function withEachCall(operations: Operations, around: Around): Operations {
   const wrap = <TPart extends object>(partOf: (whole: Operations) => TPart, prefix = ''): TPart => {
-    const methods = Object.entries(partOf(operations)).filter(([, member]) => typeof member === 'function')
-    const wrapped = methods.map(([name]): [string, Method] => [
+    const wrapped = Object.keys(partOf(operations)).map((name): [string, Method] => [
       name,
       (...given) =>
-        around(prefix + name, (target) => (partOf(target)[name as keyof TPart] as Method)(...given)),
+        around((prefix + name) as Name, (target) =>
+          (partOf(target)[name as keyof TPart] as Method)(...given),
+        ),
     ])
-    return { ...partOf(operations), ...Object.fromEntries(wrapped) }
+    return Object.fromEntries(wrapped) as TPart
   }
   return { ...wrap((whole) => whole), deadLetters: wrap(({ deadLetters }) => deadLetters, 'deadLetters.') }
 }
@@ -88,18 +94,13 @@ function acrossPartitions(
  * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
  * into an error if the database became unavailable in between.
  */
-const changes: ReadonlySet<string> = new Set<keyof Operations | `deadLetters.${keyof Redrive}`>([
-  'act',
-  'erase',
-  'replay',
-  'resumeReplay',
+export const changes: ReadonlySet<Name> = new Set<Name>([
+  ...planned,
   'pause',
   'resume',
   'setLimits',
   'resetLimits',
   'acknowledge',
-  'deadLetters.execute',
-  'deadLetters.purge',
 ])
 
 /**
