@@ -154,7 +154,7 @@ export async function besideSchedules(
           bus,
           job,
           { isProbe: false },
-          { key: 'digest', tenantId: String(n), everyMs: 86_400_000 },
+          { key: 'digest', tenantId: String(n), missed: 'once', everyMs: 86_400_000 },
         )
     })
   await monitor.query('vacuum analyze')

@@ -15,6 +15,11 @@ const steps: readonly UpgradeStep[] = [
     apply: (code) => code.replaceAll(/cron: '[^']*'/gu, "$&, missed: 'once'"),
   },
   {
+    appliesTo: (code) => /scheduleRecurring\((?!.*missed:).*(?:everyMs|cron):/u.test(code),
+    error: 'expected missed for schedule',
+    apply: (code) => code.replaceAll(/(scheduleRecurring\(.*)(everyMs:|cron:)/gu, "$1missed: 'once', $2"),
+  },
+  {
     appliesTo: (code) => code.includes('rateLimitOf'),
     error: 'write limitsOf',
     apply: (code) => code.replaceAll('rateLimitOf', 'limitsOf'),

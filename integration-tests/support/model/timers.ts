@@ -22,6 +22,7 @@ export async function setTimer(
       ...common,
       key,
       everyMs,
+      missed: 'all',
       ...(skipsOverlap && { overlap: 'skip' }),
     })
   const unique = { ...common, uniqueKey: key, ...(afterMs > 0 && { afterMs }) }

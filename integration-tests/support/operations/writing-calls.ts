@@ -105,7 +105,9 @@ const ofBus: Record<string, Arrange> = {
   ),
   schedule: plain(({ bus, key }) => bus.schedule(payout, key, { key, at })),
   'unique schedule': plain(({ bus, key }) => bus.schedule(payout, key, { key, at, unique: true })),
-  scheduleRecurring: plain(({ bus, key }) => scheduleRecurring(bus, payout, key, { key, cron: '0 0 1 1 *' })),
+  scheduleRecurring: plain(({ bus, key }) =>
+    scheduleRecurring(bus, payout, key, { key, missed: 'once', cron: '0 0 1 1 *' }),
+  ),
   'cancel of a timer': on(timer, ({ bus, key }) => bus.cancel(payout, { key })),
   signal: on(waiting, ({ bus, key }, id) => sendSignal(bus, approval, key, { job: order, id, key })),
   'signal to an ended job': on(ended, ({ bus, key }, id) =>

@@ -46,7 +46,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
   async function writeNotes({ sendBatch, publishBatch, scheduleRecurring }: MessageBus | MessageBusContext) {
     await sendBatch(note, [{ message: 'a' }, { message: 'b' }])
     await publishBatch(note, [{ message: 'c' }])
-    expect(await scheduleRecurring(note, 'tick', { key: 'k', everyMs: 60_000 })).toEqual({
+    expect(await scheduleRecurring(note, 'tick', { key: 'k', missed: 'once', everyMs: 60_000 })).toEqual({
       outcome: 'scheduled',
     })
   }

@@ -23,7 +23,7 @@ describe('sending', () => {
     await bus.sendBatch(task, forAll(1))
     await bus.send(task, 2, { tenantId: 'b1', uniqueKey: 'u' })
     for (const tenantId of ['b1', 'c1']) await bus.schedule(task, 3, { key: 'k', afterMs: 1000, tenantId })
-    await bus.scheduleRecurring(task, 4, { key: 'series', everyMs: 4000, tenantId: 'c1' })
+    await bus.scheduleRecurring(task, 4, { key: 'series', missed: 'once', everyMs: 4000, tenantId: 'c1' })
     expect(await bus.cancel(task, { key: 'k', tenantId: 'b1' })).toBe('cancelled')
     await f.clock.advance(6000)
     expect(f.handled.sort()).toEqual(['a - 0', 'a a1 1', 'b b1 1', 'b b1 2', 'c c1 1', 'c c1 3', 'c c1 4'])

@@ -165,7 +165,7 @@ describe('a schedule', () => {
     const options = { storage: memoryStorage(), handlers: [recorder([])] }
     expect(() => createBus({ ...options, schedules: ticking(cron, { timeZone }) })).toThrow(text)
     await expect(
-      createBus(options).scheduleRecurring(remind, '', { key: 'a', cron, timeZone }),
+      createBus(options).scheduleRecurring(remind, '', { key: 'a', missed: 'once', cron, timeZone }),
     ).rejects.toThrow(text)
   })
 
@@ -173,7 +173,7 @@ describe('a schedule', () => {
     const handlers = [
       defineWorkflow({ contract: remind, handle: (_, { step }) => step('a', () => undefined) }),
     ]
-    const series = { key: 'a', cron: '0 3 * * *' }
+    const series = { key: 'a', cron: '0 3 * * *', missed: 'once' } as const
 
     it('is refused without overlap, whatever the function contains', async () => {
       const options = { storage: memoryStorage(), handlers }

@@ -110,7 +110,7 @@ it('runs schedules and timers', async () => {
   const bus = app.get(LiteBusService)
   for (const id of ['kept', 'cancelled']) await bus.schedule(placed, { id }, { key: id, afterMs: 1000 })
   await bus.cancel(placed, { key: 'cancelled' })
-  await scheduleRecurring(bus, placed, { id: 'series' }, { key: 'series', everyMs: 30_000 })
+  await scheduleRecurring(bus, placed, { id: 'series' }, { key: 'series', missed: 'once', everyMs: 30_000 })
   await app.bus.advance(60_000)
   expect(new Set(app.get(Digest).seen)).toEqual(new Set(['kept', 'series', 'tick']))
 })

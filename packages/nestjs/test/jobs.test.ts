@@ -118,7 +118,11 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
   it('a recurring timer ticks until it is cancelled', async () => {
     await using shop = await open()
     await shop.after(1)
-    await shop.bus.scheduleRecurring(placed, { id: 'tick' }, { key: 'k', everyMs: minute, priority: 'low' })
+    await shop.bus.scheduleRecurring(
+      placed,
+      { id: 'tick' },
+      { key: 'k', missed: 'once', everyMs: minute, priority: 'low' },
+    )
     await shop.after(2.5)
     await shop.bus.cancel(placed, { key: 'k' })
     expect(await shop.after(2)).toEqual(['tick at 2', 'tick at 3'])

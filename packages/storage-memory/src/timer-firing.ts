@@ -1,5 +1,5 @@
 /* What firing does to one timer. */
-import type { FireOptions, NewMessage, UnstartedRow } from '@litebus/core/adapter'
+import { bodyDigest, type FireOptions, type NewMessage, type UnstartedRow } from '@litebus/core/adapter'
 import { defaultGroup, mergeTick } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Timer, TimerTable } from './timer-table.ts'
@@ -33,6 +33,10 @@ export function createFiring(state: AxisState, table: TimerTable): Firing {
         ? { id, group: row.message.group ?? defaultGroup }
         : []
     })
+  const hasPayloadOf = (rowId: string, { body, contractVersion }: NewMessage): boolean => {
+    const row = state.byId.get(rowId)?.message
+    return row?.contractVersion === contractVersion && bodyDigest(row.body) === bodyDigest(body)
+  }
   const take: Firing['take'] = (
     { name, message, ...timer },
     fired,
@@ -44,10 +48,17 @@ export function createFiring(state: AxisState, table: TimerTable): Firing {
       timers.write(name, { ...timer, ...fired, firedMessageId: message.id }, transaction)
       return message
     }
-    const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
-    const tick =
-      series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
-    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []), onMerge)
+    const {
+      tickAt,
+      dueAt,
+      message: due,
+      isOwed = false,
+      merges = false,
+    } = tickOf({ ...series, key, message, dueAt: timer.at })
+    const maySkip = series.skipsOverlap === true && !isOwed
+    const tick = maySkip && timer.tickIds?.some(table.isQueued) === true ? undefined : due
+    const equal = merges ? timer.tickIds?.filter((id) => hasPayloadOf(id, message)) : undefined
+    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(equal ?? []), onMerge)
     const tickIds = merged?.rowIds ?? timer.tickIds
     timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
     if (tick === undefined || !merged?.rows.length) return undefined

@@ -173,7 +173,7 @@ await describeWithServices(
       const publish = (text: string) => accounts.publish(registered, text, { orderingKey: 'customer-7' })
       const before = await billing('2026-01', keys.k1)
       await before.send(opened, { id: 'lost', text: '', timeoutMs: day })
-      await before.scheduleRecurring(remind, 'lost', { key: 'lost', everyMs: day })
+      await before.scheduleRecurring(remind, 'lost', { key: 'lost', missed: 'once', everyMs: day })
       await before.drain()
       await site.run('litebus pause --all --reason deployment')
       for (let n = 0; n < 3; n++) await publish('lost')

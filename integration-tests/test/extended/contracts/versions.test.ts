@@ -89,7 +89,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
     await using service = await open()
     await service
       .create({ handlers: [handlerOf(v1)] })
-      .scheduleRecurring(v1, 'weekly', { key: 'b', everyMs: 604_800_000 })
+      .scheduleRecurring(v1, 'weekly', { key: 'b', missed: 'once', everyMs: 604_800_000 })
     await service.start({ handlers: [handlerOf(v2)], ignoreVersions: [v1] })
     expect(await service.problems()).toEqual([expect.stringContaining('(timers: 1)')])
   })
@@ -102,7 +102,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
     await first.send(v1, 'dead')
     await first.send(v1, 'delayed', { afterMs: 3_600_000 })
     await first.schedule(v1, 'once', { key: 'a', afterMs: 3_600_000, headers: { contractVersion: '7' } })
-    await first.scheduleRecurring(v1, 'weekly', { key: 'b', everyMs: 604_800_000 })
+    await first.scheduleRecurring(v1, 'weekly', { key: 'b', missed: 'once', everyMs: 604_800_000 })
     await first.runOnce()
 
     const second = await service.start({ handlers: [handlerOf(v2)] })
@@ -123,7 +123,7 @@ describe.each(storageKinds)('contract versions in %s', (kind) => {
       { timers: 0, upcaster: 'needed' },
     ])
     await third.cancel(v3, { key: 'a' })
-    await third.scheduleRecurring(v3, 'weekly', { key: 'b', everyMs: 604_800_000 })
+    await third.scheduleRecurring(v3, 'weekly', { key: 'b', missed: 'once', everyMs: 604_800_000 })
     await third.storage.inbox.purge({ contracts: ['remind'] })
     expect(await service.versions()).toMatchObject([
       { upcaster: 'unused' },

@@ -66,7 +66,7 @@ const setTimer: Call = ({ bus, ...rest }) => outcomeOf(bus.schedule(note, '', { 
 const debounce: Call = ({ bus, ...rest }) =>
   outcomeOf(bus.schedule(note, '', { ...rest, afterMs: hour, maxWaitMs: 2 * hour }))
 const recur: Call = ({ bus, ...rest }) =>
-  outcomeOf(bus.scheduleRecurring(note, '', { ...rest, everyMs: hour }))
+  outcomeOf(bus.scheduleRecurring(note, '', { ...rest, missed: 'once', everyMs: hour }))
 const cancel: Call = ({ bus, ...rest }) => bus.cancel(note, rest)
 const startJob: Call = ({ bus, key, ...rest }) => bus.send(checkout, '', { ...rest, messageId: key })
 const startTask: Call = ({ bus, key }) => bus.send(task, key).then(() => until(() => tasks.has(key)))

@@ -108,7 +108,7 @@ async function pagesOfCalls(isAnalyzed: boolean): Promise<Map<string, number>> {
     )
     await measure('run of a debounced job', drain)
     await measure('recurring timer', () =>
-      scheduleRecurring(bus, task, '', { key: `${key} daily`, everyMs: day }),
+      scheduleRecurring(bus, task, '', { key: `${key} daily`, missed: 'once', everyMs: day }),
     )
     await pool.query('update litebus.timer set due_at = now() where key = $1', [`${key} daily`])
     await measure('tick of a recurring timer', drain)

@@ -252,7 +252,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
       schema: schema.extend({ day: z.int().default(() => day) }),
     })
     const bus = await service.test({ handlers: [reading(billed, seen)] })
-    const series = { key: 'ann', everyMs: 60_000 }
+    const series = { key: 'ann', everyMs: 60_000, missed: 'once' } as const
     await expect(bus.scheduleRecurring(billed, row as never, series)).rejects.toThrow('message.id')
     await bus.scheduleRecurring(billed, { ...row, id: 'own' }, series)
     for (day = 2; day <= 3; day++) await bus.advance(60_000)

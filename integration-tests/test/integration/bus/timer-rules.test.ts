@@ -74,7 +74,13 @@ describe.each(storageKinds)('in %s', (kind) => {
     )
     await bus.advance(24 * hour - (bus.now().getTime() % (24 * hour)))
     for (const tenantId of 'ab')
-      await scheduleRecurring(bus, job, '', { key, tenantId, cron: '0 9 * * *', timeZone: 'Asia/Kolkata' })
+      await scheduleRecurring(bus, job, '', {
+        key,
+        tenantId,
+        missed: 'once',
+        cron: '0 9 * * *',
+        timeZone: 'Asia/Kolkata',
+      })
     await bus.advance(72 * hour)
     expect(seen.sort()).toEqual(['a 03:30:00', 'a 03:30:00', 'a 03:30:00', 'b 03:30:00'])
   })
@@ -83,7 +89,8 @@ describe.each(storageKinds)('in %s', (kind) => {
     await using scope = new AsyncDisposableStack()
     const seen: string[] = []
     const bus = await testBus(scope, recorder(seen))
-    const set = (text: string) => scheduleRecurring(bus, job, text, { key, everyMs: 2 * hour })
+    const set = (text: string) =>
+      scheduleRecurring(bus, job, text, { key, missed: 'once', everyMs: 2 * hour })
     await set('first')
     await bus.advance(3 * hour)
     expect(await set('second')).toEqual({ outcome: 'rescheduled' })
@@ -177,6 +184,8 @@ it.each([
   ['scheduleRecurring', { everyMs: hour, timeZone: 'UTC' }, 'either cron'],
   ['scheduleRecurring', { everyMs: 999 }, 'from 1000'],
   ['scheduleRecurring', { everyMs: hour, overlap: true }, "'wait', 'allow' or 'skip'"],
+  ['scheduleRecurring', { everyMs: hour }, "expected missed for schedule job, found none; set missed: 'all'"],
+  ['scheduleRecurring', { everyMs: hour, missed: 'each' }, "'all', 'once' or 'skip', found each"],
   ['scheduleRecurring', { cron: 5 }, 'found number'],
   ['scheduleRecurring', { cron: '61 * * * *' }, 'expected a cron expression'],
   ['scheduleRecurring', { cron: '0 0 30 2 *' }, 'a next tick'],

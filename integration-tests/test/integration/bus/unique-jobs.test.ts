@@ -180,8 +180,9 @@ describe.each(storageKinds)('in %s', (kind) => {
 
   it('a series skips overlaps, and a unique send of its key runs between its ticks', async () => {
     await using bus = await arrange()
-    const set = (text: string) => bus.scheduleRecurring(job, text, { key, everyMs: hour, overlap: 'skip' })
-    await bus.scheduleRecurring(job, '', { key, everyMs: hour })
+    const set = (text: string) =>
+      bus.scheduleRecurring(job, text, { key, missed: 'once', everyMs: hour, overlap: 'skip' })
+    await bus.scheduleRecurring(job, '', { key, missed: 'once', everyMs: hour })
     await set('slow')
     await bus.advance(1.5 * hour)
     await set('broken')

@@ -61,7 +61,7 @@ async function placesOfSecret(options: Pick<BusOptions<unknown>, 'encryption'>):
     ],
   })
   await bus.publish(placed, secret)
-  await scheduleRecurring(bus, failing, secret, { key: 'daily', everyMs: 86_400_000 })
+  await scheduleRecurring(bus, failing, secret, { key: 'daily', missed: 'once', everyMs: 86_400_000 })
   broker.put('billing.from.orders', {
     messageId: 'foreign',
     headers: {},

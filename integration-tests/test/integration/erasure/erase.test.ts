@@ -81,7 +81,12 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       for (const text of [secret, 'behind']) await bus.send(mail, text, address)
       const slow = jobOf(bus, work, (await bus.send(work, 'slow', address)).id)
       await bus.schedule(mail, secret, { ...address, key: 'timer', afterMs: hour })
-      await scheduleRecurring(bus, mail, secret, { ...address, key: 'series', everyMs: 24 * hour })
+      await scheduleRecurring(bus, mail, secret, {
+        ...address,
+        key: 'series',
+        missed: 'once',
+        everyMs: 24 * hour,
+      })
       await bus.schedule(mail, 'other', { key: 'other', afterMs: hour })
 
       expect(await bus.erase(selection)).toEqual({
@@ -126,7 +131,7 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
     const { id } = await bus.send(hop, 2, { ...selection, correlationId })
     await bus.send(hop, 2, { orderingKey: 'other', correlationId })
     await bus.send(mail, 'unrelated', { headers: { causationId: id, sourceId: id, topic: 'k' } })
-    await scheduleRecurring(bus, mail, 'tick', { key: 'k', everyMs: hour })
+    await scheduleRecurring(bus, mail, 'tick', { key: 'k', missed: 'once', everyMs: hour })
     await bus.advance(hour)
     const remaining = { finishedMessages: 4, timers: 2, unfinishedSagas: 1 }
     expect(await bus.erase({ ...selection, cancelUnfinished: true })).toEqual({

@@ -95,7 +95,7 @@ it('changes no table and runs no step, even with a role that may write', async (
       await sender.sendBatch(note, [{ message: 'c' }])
       await sender.publishBatch(note, [{ message: 'd' }])
       await sender.schedule(note, 'e', { key: 'pending', afterMs: 1 })
-      await sender.scheduleRecurring(note, 'f', { key: 'f', everyMs: hour })
+      await sender.scheduleRecurring(note, 'f', { key: 'f', missed: 'once', everyMs: hour })
       await sender.cancel(note, { key: 'pending' })
       await sendSignal(sender, note, 'g', { job: parent, id: context.messageId })
     }

@@ -298,7 +298,11 @@ describe('pending timers', () => {
     await using data = await testStorage(kind)
     await using bus = await createTestBus({ ...data.forTestBus(), ...options })
     const { id } = await bus.schedule(renewal, { customer: 'a' }, { key: 'a', afterMs: hour, tenantId: 't' })
-    await bus.scheduleRecurring(renewal, { customer: 'b' }, { key: 'b', everyMs: 2 * hour, overlap: 'wait' })
+    await bus.scheduleRecurring(
+      renewal,
+      { customer: 'b' },
+      { key: 'b', missed: 'once', everyMs: 2 * hour, overlap: 'wait' },
+    )
     await bus.send(renewal, { customer: 'c' }, { uniqueKey: 'c', afterMs: 3 * hour })
     await bus.schedule(note, 'no workflow', { key: 'd', afterMs: hour })
     const checkOf = (...given: Parameters<typeof releaseOf>) =>
@@ -323,7 +327,11 @@ describe('pending timers', () => {
 
   it('fail the check if they recur and no longer fit', async () => {
     await using bus = await createTestBus(options)
-    await bus.scheduleRecurring(renewal, { customer: 'b' }, { key: 'b', everyMs: hour, overlap: 'wait' })
+    await bus.scheduleRecurring(
+      renewal,
+      { customer: 'b' },
+      { key: 'b', missed: 'once', everyMs: hour, overlap: 'wait' },
+    )
     const next = createBus({ storage: bus.storage, ...releaseOf(schema, 2).options })
     for (const strict of [false, true])
       expect(await checkWorkflows(next, { strict })).toMatchObject({

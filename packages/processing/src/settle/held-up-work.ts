@@ -4,7 +4,7 @@
  * is gone for good must not hold up those for a day, so it gets no further slow attempt once newer work is waiting for it.
  */
 import type { MessageStore, StoredMessage } from '@litebus/core'
-import { defaultGroup, isTimerOrderingKey, nextTickHeader } from '@litebus/core/internal'
+import { defaultGroup, isTimerOrderingKey, missedHeader, nextTickHeader } from '@litebus/core/internal'
 
 /** The parts of a processor that decide whether newer work is waiting. */
 export interface HeldUpOptions {
@@ -19,6 +19,8 @@ export async function holdsUpWork(
   { store, onKeyDeadLetter, clock }: HeldUpOptions,
   mayReleaseKey = false,
 ): Promise<boolean> {
+  // Each of these ticks has to run, so the later ones wait, or are omitted if `overlap: 'skip'` says so.
+  if (headers?.[missedHeader] === 'all') return false
   // Under `overlap: 'skip'`, the next tick is omitted, and so has no row that could wait.
   if (Date.parse(headers?.[nextTickHeader] ?? '') <= clock.now()) return true
   if (orderingKey === undefined) return false

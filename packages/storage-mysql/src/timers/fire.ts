@@ -1,5 +1,5 @@
 /* Moves due timers to the inbox. */
-import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
+import { bodyDigest, type FireOptions, type NewMessage, type TimerStore } from '@litebus/core/adapter'
 import { uuidV7, appendTimers, mergeTick, timerLimits } from '@litebus/core/internal'
 import { findDuplicates } from '../append/find-duplicates.ts'
 import { lockCell } from '../database/cells.ts'
@@ -151,10 +151,12 @@ function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | un
   if (series === undefined || tickOf === undefined)
     doc.timer = { ...timer, at: time, message: undefined, firingId, firedMessageId: message.id }
   else {
-    const tick = tickOf({ ...series, key, message })
-    message =
-      series.skipsOverlap === true && timer.tickIds?.some(states.isQueued) === true ? undefined : tick.message
-    const merged = message && mergeTick(rowsOf(message), states.findUnstarted(timer.tickIds ?? []), onMerge)
+    const tick = tickOf({ ...series, key, message, dueAt: timer.at })
+    const payload = `${String(message.contractVersion)} ${bodyDigest(message.body)}`
+    const maySkip = series.skipsOverlap === true && tick.isOwed !== true
+    message = maySkip && timer.tickIds?.some(states.isQueued) === true ? undefined : tick.message
+    const equal = tick.merges === true && timer.tickPayload === payload ? timer.tickIds : undefined
+    const merged = message && mergeTick(rowsOf(message), states.findUnstarted(equal ?? []), onMerge)
     if (message !== undefined && merged?.rows.length) tickRows.set(message.id, merged.rows)
     else message = undefined
     doc.timer = {
@@ -164,6 +166,7 @@ function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | un
       at: tick.dueAt,
       series: { ...series, tickAt: tick.tickAt },
       tickIds: merged?.rowIds ?? timer.tickIds,
+      tickPayload: merged === undefined ? timer.tickPayload : payload,
     }
   }
   doc.firings = doc.firings.filter(({ rowIds }) => rowIds.some(states.mayRun))

@@ -28,6 +28,8 @@ export interface Timer extends TimerTimes {
   readonly firedMessageId?: string
   /** The inbox rows of its previous tick. */
   readonly tickIds?: readonly string[] | undefined
+  /** The contract version and the digest of the body of those rows. Release 2.0 drops it, and then the next tick does not merge. */
+  readonly tickPayload?: string | undefined
 }
 
 /** A firing for which no handler has started. */
@@ -122,7 +124,10 @@ export function replace(doc: TimerDocument, next: Timer, isQueued: IsQueued): An
     )
   )
     withdraw(doc)
-  doc.timer = withTimes({ ...next, tickIds: old?.tickIds }, found === 'cancelled' ? old : undefined)
+  doc.timer = withTimes(
+    { ...next, tickIds: old?.tickIds, tickPayload: old?.tickPayload },
+    found === 'cancelled' ? old : undefined,
+  )
   return { found, messageId: next.message?.id }
 }
 

@@ -17,8 +17,13 @@ export const sortedDigest = `substring(split_part(m.metadata, '"headers":', 1) f
 
 /** SQL for the `inputDigest` of a message `m`, or else the `bodyDigest` of the body that was first stored. */
 export const storedDigest: string = `coalesce(m.body_digest, ${inputDigest},
-  case when substring(m.body for ${String(envelopePrefix.length)}) = ${literal(envelopePrefix)}::bytea
-    then substring(m.body for ${String(keyedDigestBytes)}) else sha256(m.body) end)`
+  ${digestOfBody('m')})`
+
+/** SQL for the `bodyDigest` of the column `body` of a row. */
+export function digestOfBody(row: string): string {
+  return `case when substring(${row}.body for ${String(envelopePrefix.length)}) = ${literal(envelopePrefix)}::bytea
+    then substring(${row}.body for ${String(keyedDigestBytes)}) else sha256(${row}.body) end`
+}
 
 /** SQL for `keyIdOf`, without its regular expression, which is too slow for a whole table. */
 export function keyOfText(text: string): string {

@@ -1,10 +1,13 @@
 import { ArgumentError, type Visibility } from '@litebus/core'
 import type { TimerRules } from '@litebus/core/adapter'
+import type { Missed } from './missed.ts'
 
 /** When a timer is first due, and its rules if it has any. */
 export interface Timing {
   readonly visibility: Visibility
   readonly rules?: TimerRules
+  /** Present for a recurring timer. */
+  readonly missed?: Missed
 }
 
 /** The options of `schedule` that concern time. */

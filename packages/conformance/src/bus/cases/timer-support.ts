@@ -20,6 +20,7 @@ export const ticking: FireOptions = {
   isCancellable: true,
   tickOf: ({ message, tickAt }) => ({
     message: { ...message, id: uuidV7() },
+    merges: true,
     tickAt: tickAt + 1000,
     dueAt: tickAt + 1000,
   }),

@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
-import type { NewTimer } from '@litebus/core/adapter'
-import { timerOrderingKey, uniqueSendPrefix } from '@litebus/core/internal'
+import type { NewTimer, TimerTick } from '@litebus/core/adapter'
+import { timerOrderingKey, uniqueSendPrefix, uuidV7 } from '@litebus/core/internal'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, hourMs, type BusCase } from '../support.ts'
@@ -242,6 +242,39 @@ export const timerTriggerCases: readonly BusCase[] = [
       deepStrictEqual(await timers.findUnstarted([id]), [])
       await tick()
       deepStrictEqual((await inbox.query({})).records.length, 2)
+    },
+  },
+  {
+    concern,
+    needs,
+    title:
+      'a tick merges only if it asks for that and has the same payload, and an owed one ignores an overlap',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const rowsAfter = async (timer: Partial<NewTimer>, tick: Partial<TimerTick>): Promise<number> => {
+        await timers.set(aTimer({ series, ...timer }))
+        await timers.fire(unchanged, {
+          tickOf: ({ message }) => ({
+            message: { ...message, id: uuidV7() },
+            tickAt: 3000,
+            dueAt: 3000,
+            ...tick,
+          }),
+        })
+        return (await fixture.storage.inbox.query({})).records.length
+      }
+      const body = Buffer.from('{"order":2}')
+      const skipping = { series: { ...series, skipsOverlap: true } }
+      deepStrictEqual(await rowsAfter({}, {}), 1)
+      deepStrictEqual(await rowsAfter({}, {}), 2)
+      deepStrictEqual(await rowsAfter({ message: aMessage({ body }) }, { merges: true }), 3)
+      deepStrictEqual(await rowsAfter({ message: aMessage({ body }) }, { merges: true }), 3)
+      deepStrictEqual(
+        await rowsAfter({ message: aMessage({ body, contractVersion: 2 }) }, { merges: true }),
+        4,
+      )
+      deepStrictEqual(await rowsAfter(skipping, {}), 4)
+      deepStrictEqual(await rowsAfter(skipping, { isOwed: true }), 5)
     },
   },
 ]

@@ -162,7 +162,6 @@ export interface TimerSeries {
   readonly tickAt: number
   /**
    * True omits a tick while a row of the previous one is waiting or leased. False lets ticks overlap, and differs from absent.
-   * In any case, a group gets no row of a tick while its latest row is an {@link UnstartedRow}.
    */
   readonly skipsOverlap?: boolean
 }
@@ -171,6 +170,10 @@ export interface TimerSeries {
 export interface TimerTick {
   /** The message to append, if any. */
   readonly message?: NewMessage
+  /** True appends it despite {@link TimerSeries.skipsOverlap}. */
+  readonly isOwed?: boolean
+  /** True omits its row for each group whose latest row is an {@link UnstartedRow} with the same body and contract version. */
+  readonly merges?: boolean
   /** The new {@link TimerSeries.tickAt}. */
   readonly tickAt: number
   /** The new due time. */
@@ -179,8 +182,10 @@ export interface TimerTick {
 
 /** Options of {@link TimerStore.fire}. */
 export interface FireOptions {
-  /** Computes the tick of a recurring timer. Without this function, recurring timers do not fire. */
-  readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
+  /** Computes the tick of a recurring timer that became due at `dueAt`. Without this function, recurring timers do not fire. */
+  readonly tickOf?: (
+    timer: TimerSeries & { readonly key: string; readonly message: NewMessage; readonly dueAt: number },
+  ) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
   /** Fires only the unique timers that have a `timerOrderingKey`. @defaultValue false */

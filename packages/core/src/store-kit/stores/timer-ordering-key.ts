@@ -24,3 +24,6 @@ export const uniqueSendPrefix = 'uniqueKey:'
 
 /** On a tick with `overlap: 'skip'`: the time of the next tick, which is omitted unless this one has ended. */
 export const nextTickHeader = 'next-scheduled-at'
+
+/** The option `missed` of a stored recurring timer. A tick has this header only with the value `all`: it has to run. */
+export const missedHeader = 'missed-ticks'

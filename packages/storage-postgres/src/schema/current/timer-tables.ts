@@ -69,9 +69,12 @@ export function areAllQueued(names: Names, ids: string): string {
   return `cardinality(${ids}) = ${countQueued(names, ids)}`
 }
 
-/** A JSON list of the `id` and `group` of each inbox row among an array of ids that is waiting for its first run, or null. */
-export function unstartedAmong({ inbox }: Names, ids: string): string {
+/**
+ * A JSON list of the `id` and `group` of each inbox row among an array of ids that is waiting for its first run, or null.
+ * `condition` further restricts the messages `m`.
+ */
+export function unstartedAmong({ inbox }: Names, ids: string, condition = 'true'): string {
   return `(select json_agg(json_build_object('id', m.id, 'group', coalesce(nullif(q.group_name, ''), ${literal(defaultGroup)})))::text
     from ${inbox.message} m, lateral (select group_name from ${inbox.queue} q
-      where q.seq = m.seq and q.attempts = 0 and q.was_released is not true offset 0) q where m.id = any (${ids}))`
+      where q.seq = m.seq and q.attempts = 0 and q.was_released is not true offset 0) q where m.id = any (${ids}) and ${condition})`
 }
