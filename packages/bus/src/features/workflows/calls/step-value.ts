@@ -36,7 +36,7 @@ export function encodeStepValue<TTransaction>(
 /** The outcome of a finished step. */
 export function outcomeOf(
   { name, position, value = '', valueTypes }: StepRecord,
-  warn: RunParts<never>['warn'],
+  warn: RunParts<never>['warnOnce'],
 ): StepOutcome<unknown> {
   if (value === '') return { position, value: undefined }
   if (valueTypes === undefined && storedTime.test(value))
