@@ -95,7 +95,7 @@ it('a workflow that is running a step gets a signal of its own process without a
   const flow = workflow(async ({ step, receive, messageId }) => {
     id = messageId
     const signal = receive('signal', note, { timeoutMs: hour })
-    await step('outlast', async () => void (await signal))
+    await step('outlast', () => signal.then(() => undefined))
     return (await signal).state
   })
   let id = ''

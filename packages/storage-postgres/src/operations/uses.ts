@@ -2,7 +2,7 @@
 import type { KeyUse, VersionUse } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { groupOf } from '../schema/current/message-columns.ts'
-import { timerStages } from '../schema/current/timer-tables.ts'
+import { timerStages, versionOfTimer } from '../schema/current/timer-tables.ts'
 import { keyOfBytes, keyOfMessage, keyOfOutcome, keyOfText } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -100,11 +100,6 @@ export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUs
     },
   ]
   for (const source of sources) yield* countUses<KeyUse>(read, source, ['keyId', 'place'])
-}
-
-/** The contract version of a pending timer, as text. The JSON operators would fail for a header that contains NUL. */
-export function versionOfTimer(row: string): string {
-  return `substring(${row}.message from '"contractVersion": *([0-9]+)')`
 }
 
 /** Reads the tables in the order in which messages move through them, so that a version in use is not missed. */

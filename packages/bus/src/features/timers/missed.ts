@@ -1,5 +1,7 @@
 /* What the option `missed` means. Schedules and recurring timers follow the same rules. */
-import { graceMs } from './schedule-history.ts'
+
+/** A tick that is later than this counts as missed. A stored time that is further ahead stems from a wrong clock. */
+export const graceMs = 60_000
 
 /** The values of the option. */
 export const missedValues = ['all', 'once', 'skip'] as const

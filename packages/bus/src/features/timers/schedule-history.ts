@@ -3,10 +3,9 @@
  * of a name are its history: a period that one expression has covered is not made up for by another.
  */
 import type { ScheduleRow } from '@litebus/core/adapter'
+import { graceMs } from './missed.ts'
 import type { ResolvedSchedule } from './schedules.ts'
 
-/** A tick that is later than this counts as missed. A stored time that is further ahead stems from a wrong clock. */
-export const graceMs = 60_000
 /** How long a running instance has to write its tick before another expression covers that time. */
 const turnMs = 5000
 

@@ -59,6 +59,11 @@ export function standsForTimer({ timer }: Names): string {
     or exists (${others} and o.trigger_key = t.trigger_key and ${isTrigger} and o.set_at < t.set_at offset 0)))`
 }
 
+/** The contract version of a pending timer, as text. The JSON operators would fail for a header that contains NUL. */
+export function versionOfTimer(row: string): string {
+  return `substring(${row}.message from '"contractVersion": *([0-9]+)')`
+}
+
 /** The number of waiting and leased inbox rows among an array of ids. */
 export function countQueued({ inbox }: Names, ids: string): string {
   return `(select count(*) from ${inbox.queue} q where q.seq = any (array(select m.seq from ${inbox.message} m where m.id = any (${ids}))))`
