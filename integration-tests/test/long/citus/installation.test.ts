@@ -77,7 +77,7 @@ await describeWithServices(
       await expectToWork(options)
     })
 
-    it.each(['fifth', 'sixth', 'seventh', 'twelfth'] as const)(
+    it.each(['fifth', 'sixth', 'seventh', 'twelfth', 'thirteenth'] as const)(
       'upgrades the partitions of the %s release, and the previous release keeps working',
       async (name) => {
         const options = admin.options(2)
@@ -104,7 +104,7 @@ await describeWithServices(
         expect(await project.run('old')).toContain('6 true')
 
         await using reader = await admin.connect(await admin.nodeOf(`${options.schema}_p1`))
-        await reader.query(`begin; select from ${options.schema}_p1.inbox_message`)
+        await reader.query(`begin; select from ${options.schema}_p1.inbox_queue`)
         await expect(migrate(options)).rejects.toThrow('a lock was not available')
         await reader.query('commit')
         await Promise.all([options, options].map(migrate))

@@ -31,6 +31,8 @@ function counter(names: Names, key?: string): string {
 function readTickets(names: Names): string {
   const { ticket, groupLimit, inbox } = names
   const inLine = `from ${ticket} k where k.group_name = p_group and k.priority = v_priority and ${isUncalled}`
+  const asTicket = `json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.job_group = p_group,
+      1000 * date_part('epoch', k.reserved_until - v_now))`
   const asJson = `json_build_array(t.slots, t.tokens, 1000 * date_part('epoch', v_now - t.counted_at), ${heldForMs})`
   return `create or replace function ${inbox.fn('read_tickets')}(
   p_group text, p_after text[], p_max_keys integer, p_per_key integer, p_keys text[], p_seqs bigint[], p_lapsed_ms double precision
@@ -42,13 +44,14 @@ declare
   v_version bigint := (select t.calls from ${groupLimit} t where t.axis = 'inbox' and t.group_name = p_group);
   v_now timestamptz := clock_timestamp();
   v_gone text[] := ${goneOwners(names)};
-  v_tickets ${ticket}[];
+  -- On Citus, the row type of a shard has no array type of the same name.
+  v_tickets json[];
   v_cuts text[] := '{null,null,null}';
   v_keys text[];
   v_key text collate "C";
 begin
-  v_tickets := array(select k from ${ticket} k where k.seq = any (p_seqs) and (k.group_name = p_group and k.generation is null) is true)
-    || array(select k from ${ticket} k where k.group_name = p_group and k.reserved_until > v_now - p_lapsed_ms * interval '1 millisecond'
+  v_tickets := array(select ${asTicket} from ${ticket} k where k.seq = any (p_seqs) and (k.group_name = p_group and k.generation is null) is true)
+    || array(select ${asTicket} from ${ticket} k where k.group_name = p_group and k.reserved_until > v_now - p_lapsed_ms * interval '1 millisecond'
       order by k.reserved_until desc limit ${String(maxCalledTickets)});
   for v_priority in 0..2 loop
     v_keys := '{}';
@@ -64,13 +67,12 @@ begin
       end if;
       v_keys := v_keys || v_key;
     end loop;
-    v_tickets := v_tickets || array(select r.k from unnest(v_keys) u(key) cross join lateral (
-      select k ${inLine} and k.limit_key = u.key order by k.seq, k.position limit p_per_key) r);
+    v_tickets := v_tickets || array(select ${asTicket} from unnest(v_keys) u(key) cross join lateral (
+      select k.* ${inLine} and k.limit_key = u.key order by k.seq, k.position limit p_per_key) k);
   end loop;
-  v_keys := p_keys || array(select k.limit_key from unnest(v_tickets) k);
+  v_keys := p_keys || array(select u.ticket ->> 2 from unnest(v_tickets) u(ticket));
   return json_build_object('version', coalesce(v_version, 0), 'cuts', v_cuts,
-    'tickets', array(select json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.job_group = p_group,
-      1000 * date_part('epoch', k.reserved_until - v_now)) from unnest(v_tickets) k),
+    'tickets', v_tickets,
     'counter', (select ${asJson} from (${counter(names)}) t),
     'counters', (select json_object_agg(u.key, ${asJson})
       from (select distinct unnest(v_keys)) u(key) cross join lateral (${counter(names, 'u.key')}) t))::text;
