@@ -106,6 +106,7 @@ begin
     v_generation := nextval(${literal(inbox.generation)}::regclass);
     ${leaseRow(inbox, 'v_seq', runs, "(date_part('epoch', q.first_failure_at) * 1000)::bigint::text")}
   end if;
-  return json_build_object('generation', v_generation, 'rows', v_rows, 'hasDeclined', false)::text;
+  -- A poll may have skipped another wake-up of the locked job, so one has to follow unless the job runs.
+  return json_build_object('generation', v_generation, 'rows', v_rows, 'hasDeclined', v_generation is null)::text;
 end $litebus$`
 }
