@@ -237,7 +237,11 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       ['stays'],
     ])
     expect((await bus.operations.timers()).items).toEqual([])
-    expect(await bus.deadLetters()).toMatchObject([{ code: 'SAGA_ENDED' }, { code: 'SAGA_ENDED' }])
+    expect((await bus.deadLetters()).map(({ code }) => code).sort()).toEqual([
+      'SAGA_ALREADY_STARTED',
+      'SAGA_ENDED',
+      'SAGA_ENDED',
+    ])
   })
 
   it('reports a cancelled job to a saga that continues', async () => {

@@ -111,7 +111,8 @@ await describeWithServices(
         const fresh = admin.options(1)
         await migrate(fresh)
         // The channel, the locks and the ids of shards differ between partitions.
-        const functionsOf = `select proname, prosecdef, proacl::text, md5(regexp_replace(prosrc, 'litebus_[0-9a-f]{16}|[-_]*[0-9]+', '', 'g'))
+        const functionsOf = `select proname, prosecdef, coalesce(proacl, acldefault('f', proowner))::text as proacl,
+          md5(regexp_replace(prosrc, 'litebus_[0-9a-f]{16}|[-_]*[0-9]+', '', 'g'))
         from pg_proc where pronamespace = $1::regnamespace order by 1`
         for (const node of [undefined, ...workers])
           expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
@@ -256,7 +257,7 @@ await describeWithServices(
         connection: { connectionString: admin.urlOf(), options: `-c ${setting}` },
       })
       for (const [change, fault] of [
-        [{ workerAddress: () => ({ host, port: Number(port) }) }, 'expected to reach worker'],
+        [{ workerAddress: () => ({ host, port: Number(port) }) }, 'Could not reach worker'],
         [{ workerAddress: () => address }, 'found another node at its address'],
         [{ connection: admin.urlOf(worker) }, 'expected connection to name the coordinator'],
         [
