@@ -9,6 +9,7 @@ import { defaultPrefix, namesOf } from '../src/sql/names.ts'
 export const releasedChecksums: Readonly<Record<string, string>> = {
   1: 'b79bf4b9bf75609b7b2dd9bc15ca052fdfd7759d242f999e5f961691ac50aad9',
   2: 'ffddb3105a67403c2f28830cbd8bee257d4d753dbc274ed2f80d5efb6aeda52f',
+  3: '127cef4c06f9be41d88a276f0b28e664c288e723341e24139c6dbea7c9281307',
 }
 
 /** The checksum of the steps that each version has now. */

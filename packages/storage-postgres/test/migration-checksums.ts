@@ -14,6 +14,7 @@ export const releasedChecksums: Readonly<Record<string, string>> = {
   7: 'a682450d2f70d094a95c0f54a449782e905ca101f16a259cdd019651cc27dcc4',
   8: 'd612835f19874f4da9a2f8c9288aeec986ce23189601a9846d88352dcabbae09',
   9: '5eb19330cc410076728bfa11601bd4b246a04a62d79a0cb4345f4bf7eb231d77',
+  10: '7da7337e69125f64d05e419ca83baef7c0bc9df201e57135be36d16eb98926a0',
 }
 
 const [, version = '', checksum = ''] =
