@@ -1,2 +1,2 @@
 /** The major and minor version of this package. `release:prepare` writes it. */
-export const release = '2.0'
+export const release = '3.0'
