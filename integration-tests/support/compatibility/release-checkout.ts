@@ -41,6 +41,15 @@ export async function checkOutRelease(commit: string): Promise<ReleaseCheckout> 
   return { folder: await sharedFolder(`release-${commit}`, (folder) => extract(commit, folder)) }
 }
 
+/** A checkout whose packages can be loaded beside the current ones. Otherwise a release refuses to share a process with another. */
+export async function checkOutForThisProcess(commit: string): Promise<ReleaseCheckout> {
+  const folder = await sharedFolder(`loadable-${commit}`, async (target) => {
+    await extract(commit, target)
+    await writeFile(join(target, 'packages/core/src/one-release.ts'), 'export {}\n')
+  })
+  return { folder }
+}
+
 async function extract(commit: string, folder: string): Promise<void> {
   await requireCommit(commit)
   const archive = join(folder, 'release.tar')

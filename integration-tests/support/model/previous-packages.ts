@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { createBus } from '@litebus/bus'
 import type { postgresStorage } from '@litebus/storage-postgres'
-import { checkOutRelease, previousRelease } from '../compatibility/release-checkout.ts'
+import { checkOutForThisProcess, previousRelease } from '../compatibility/release-checkout.ts'
 
 /** What an instance takes from another release of LiteBus. Its contracts and handlers stay those of the model. */
 export interface Packages {
@@ -16,7 +16,7 @@ export function previousPackages(): Promise<Packages> {
 }
 
 async function load(): Promise<Packages> {
-  const release = await checkOutRelease(previousRelease)
+  const release = await checkOutForThisProcess(previousRelease)
   const entryOf = (name: string) =>
     import(join(release.folder, 'packages', name, 'src/index.ts')) as Promise<Packages>
   return { ...(await entryOf('bus')), ...(await entryOf('storage-postgres')) }
