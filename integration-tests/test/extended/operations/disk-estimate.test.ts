@@ -30,7 +30,9 @@ it.each([
     // An open transaction in any database of a shared server would keep dead rows from being removed.
     const { url } = scope.use(await startPostgresNode())
     const clock = scope.use(await databaseClock(url))
-    const admin = scope.adopt(new pg.Pool({ connectionString: url, max: 1 }), (pool) => pool.end())
+    // Unlike a pool, a client has closed its socket when `end` resolves, and so before the server stops.
+    const admin = scope.adopt(new pg.Client(url), (client) => client.end())
+    await admin.connect()
     const isEvent = copies === 2
     const contract = defineContract<string>({
       name: 'order.placed',
