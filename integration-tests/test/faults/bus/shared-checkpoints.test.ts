@@ -74,9 +74,11 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
     const goal = results.size + 8
     return until(() => results.size >= goal, patiently)
   }
-  for (let round = 0; round < 3; round++) {
+  // A shared statement skips a job whose row is locked, so not every lost response reports a write.
+  for (let lostWrites = 0; lostWrites < 3;) {
     await moreResults()
-    expect(String(await cluster.loseAnswerTo(/inbox_checkpoints[^]*save_step/u))).toContain('applied')
+    const response = await cluster.loseAnswerTo(/inbox_checkpoints[^]*save_step/u)
+    if (response.includes('applied')) lostWrites += 1
   }
   await moreResults()
   // The primary goes on for a moment, but can confirm nothing.
