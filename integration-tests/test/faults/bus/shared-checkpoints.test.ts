@@ -70,6 +70,8 @@ test('a workflow never gets a value that a lost response or a failover undoes', 
     }
   }
   const callers = Promise.all(Array.from({ length: 4 }, call))
+  // If this test fails before it awaits the callers, their rejection must not fail the next file.
+  callers.catch(() => undefined)
   const moreResults = () => {
     const goal = results.size + 8
     return until(() => results.size >= goal, patiently)
