@@ -252,7 +252,8 @@ await describeWithServices(
         await countSessions()
         expect(sessions).toBeLessThanOrEqual(mostSessions)
         const hasBriefSockets = fault.cancels === true || fault.isRefusedByServer === true
-        expect(sockets.most).toBeLessThanOrEqual(hasBriefSockets ? 2 * mostSessions : mostSessions)
+        // While the listening connection is cut, a slow statement opens one more to find what it waits for.
+        expect(sockets.most).toBeLessThanOrEqual(hasBriefSockets ? 2 * mostSessions : mostSessions + 1)
         await until(() => sockets.open <= mostSessions)
         expect([...errors.values()]).toContainEqual(expect.stringMatching(fault.cause))
         expect([...errors.keys()].filter((n) => handled.has(n) && fault.isUncertain !== true)).toEqual([])
