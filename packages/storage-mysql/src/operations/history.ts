@@ -42,12 +42,16 @@ const minuteOf = (time: string): string => `${time} DIV ${literal(minute)} * ${l
 /** The condition for the rows that have ended in a period. It names each group, so that the index finds just those rows. */
 export async function endedIn(read: Read, { t }: Context, from: string, until: string): Promise<string> {
   const ranges = [`${looseEnds} AND ended_at >= ${from} AND ended_at < ${until}`]
-  for (const line of [Line.dead, Line.done, Line.stripped])
-    for await (const group of groupsOf(read, t, line))
+  // A row can move on to a later line before the condition is used, so each line also gets the groups of the earlier ones.
+  const groups = new Set<string>()
+  for (const line of [Line.ended, Line.handover, Line.dead, Line.done, Line.stripped]) {
+    for await (const group of groupsOf(read, t, line)) groups.add(group)
+    for (const group of line >= Line.dead ? groups : [])
       ranges.push(
         `line = ${literal(line)} AND grp = ${literal(group)} AND place >= ${from} AND place < ${until}
           AND COALESCE(ended_at, place) >= ${from}`,
       )
+  }
   return `(${ranges.join(' OR ')})`
 }
 
