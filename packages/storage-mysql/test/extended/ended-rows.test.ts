@@ -8,6 +8,7 @@ import { mysqlStorage } from '../../src/index.ts'
 import { endedIn } from '../../src/operations/history.ts'
 import { Line } from '../../src/schema/tables.ts'
 import { namesOf } from '../../src/sql/names.ts'
+import type { Row } from '../../src/sql/rows.ts'
 
 const message = { idIsNew: true, contractName: 'c', contractVersion: 1, body: Buffer.from('1') }
 const terms = { owner: 'w', limit: 1, leaseMs: 600_000, maxAttempts: 5 }
@@ -18,7 +19,7 @@ await describeMysql('the condition for ended rows', (server) => {
     await using storage = mysqlStorage({ connection: database.url, isolation: 'read committed' })
     const { inbox } = storage
     const t = namesOf(new URL(database.url).pathname.slice(1), 'litebus_').inbox
-    const read = (sql: string) => queryMysql(database.url, sql)
+    const read = (sql: string) => queryMysql<Row[]>(database.url, sql)
     const linesOf = async (condition: string) =>
       (await read(`SELECT line FROM ${t.queue} WHERE ${condition}`)).map(({ line }) => line)
     await inbox.append([{ ...message, id: uuidV7() }])
