@@ -30,7 +30,7 @@ await describeMysql('the condition for ended rows', (server) => {
     const condition = await endedIn(read, { t } as Context, '0', String(Number.MAX_SAFE_INTEGER))
     await until(async () => {
       await inbox.lease(terms)
-      return (await linesOf('TRUE'))[0] === Line.done
+      return Number((await linesOf('TRUE'))[0]) === Line.done
     })
 
     expect(await linesOf(condition)).toEqual([Line.done])
