@@ -564,6 +564,18 @@ importers:
         specifier: npm:zod@4.0.0
         version: zod@4.0.0
 
+  library-tests:
+    devDependencies:
+      '@jest/globals':
+        specifier: 30.5.2
+        version: 30.5.2(supports-color@8.1.1)
+      '@litebus/bus':
+        specifier: workspace:^
+        version: link:../packages/bus
+      '@litebus/core':
+        specifier: workspace:^
+        version: link:../packages/core
+
   packages/bus:
     dependencies:
       '@litebus/core':

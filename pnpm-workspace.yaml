@@ -2,6 +2,7 @@ packages:
   - packages/*
   - examples/*
   - integration-tests
+  - library-tests
   - benchmarks
   - scripts
 verifyDepsBeforeRun: install
