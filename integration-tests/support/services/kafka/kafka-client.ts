@@ -47,6 +47,17 @@ export async function probeKafka(url: string): Promise<void> {
   }
 }
 
+/** A new broker refuses requests about a group until it has read that group's partition of the log of offsets. */
+export async function waitForCoordinators(url: string): Promise<void> {
+  // Kafka assigns a group by Java's hash code of its name. These names have consecutive codes, so they cover up to 50 partitions.
+  const groups = Array.from({ length: 50 }, (_, index) => String.fromCodePoint(0x41 + index))
+  await withKafkaAdmin(url, (admin) =>
+    eventually(() => admin.describeGroups(groups), {
+      expectation: 'the group coordinators of Kafka to answer',
+    }),
+  )
+}
+
 /** Creates a topic and waits until every partition has a leader that answers: brokers learn of it a moment later. */
 export async function createKafkaTopic(admin: Admin, topic: ITopicConfig): Promise<void> {
   await admin.createTopics({ waitForLeaders: false, topics: [topic] })

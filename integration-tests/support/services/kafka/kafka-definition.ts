@@ -1,7 +1,7 @@
 import { startContainer } from '../container-engine.ts'
 import { freePort } from '../free-port.ts'
 import type { ServiceDefinition } from '../service-definition.ts'
-import { probeKafka } from './kafka-client.ts'
+import { probeKafka, waitForCoordinators } from './kafka-client.ts'
 import { findJavaPrograms } from '../maven-jars.ts'
 import { kafkaTopics } from './kafka-topics.ts'
 import { startKafkaNode } from './start-kafka-cluster.ts'
@@ -44,8 +44,10 @@ export const kafkaDefinition: ServiceDefinition = {
       // As in the Testcontainers module for Kafka.
       startupTimeoutMs: 180_000,
     })
+    const url = `kafka://127.0.0.1:${String(port)}`
+    await waitForCoordinators(url)
     return kafkaTopics({
-      url: `kafka://127.0.0.1:${String(port)}`,
+      url,
       end: async () => {
         await container.stop()
       },
@@ -54,6 +56,7 @@ export const kafkaDefinition: ServiceDefinition = {
   async startOwn() {
     if (findJavaPrograms() === undefined) return undefined
     const node = await startKafkaNode()
+    await waitForCoordinators(node.url)
     return kafkaTopics({
       url: node.url,
       async end() {

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict'
 import { expect, test } from '@jest/globals'
-import type { LiteBus } from '@litebus/bus'
 import { silentLogger } from '@litebus/core'
 import pg from 'pg'
 import { createShopService, shopContracts, type ShopService } from '../../../fixtures/workers/shop.ts'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { eventually } from '../../../support/services/eventually.ts'
-import { withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
 import { describeServiceBrokers } from '../../../support/transports/service-brokers.ts'
 
 const keys = ['order-1', 'order-2', 'order-3']
@@ -14,21 +12,6 @@ const keys = ['order-1', 'order-2', 'order-3']
 function openPool({ url }: { readonly url: string }): pg.Pool & AsyncDisposable {
   const pool = new pg.Pool({ connectionString: url, max: 20 })
   return Object.assign(pool, { [Symbol.asyncDispose]: () => pool.end() })
-}
-
-/** A new Kafka broker refuses requests about a group until it has read its log of offsets, and a start warns about that. */
-async function waitForCoordinators(
-  url: string,
-  services: readonly Pick<LiteBus<unknown>, 'topology'>[],
-): Promise<void> {
-  const resources = services.flatMap((service) => service.topology())
-  const groups = resources.filter(({ kind }) => kind === 'group').map(({ name }) => name)
-  assert.notEqual(groups.length, 0)
-  await withKafkaAdmin(url, (admin) =>
-    eventually(() => admin.describeGroups(groups), {
-      expectation: 'the coordinators of the groups to answer',
-    }),
-  )
 }
 
 await describeServiceBrokers(
@@ -98,7 +81,6 @@ await describeServiceBrokers(
       const until = (expectation: string) =>
         eventually(expectHandled, { expectation, timeoutMs: 60_000, intervalMs: 250 })
 
-      if (address?.system === 'kafka') await waitForCoordinators(address.url, [orders, billing, shipping])
       await Promise.all([orders.start(), billing.start(), shipping.start()])
       for (const key of keys) await orders.send(charge, { key, step: 0 }, { orderingKey: key })
       // The first mail of each key waits an hour for its retry, and holds only the later mails.
