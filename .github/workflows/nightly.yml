@@ -9,6 +9,21 @@ permissions:
   contents: read
 
 jobs:
+  full:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # The compatibility tests take released code from the history.
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/full --shard=${{ matrix.shard }}/12
+
   long:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

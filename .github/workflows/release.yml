@@ -16,7 +16,15 @@ concurrency: release
 jobs:
   checks:
     if: inputs.channel == 'canary' || github.ref == 'refs/heads/main'
-    uses: ./.github/workflows/checks.yml
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # The compatibility tests take released code from the history.
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/release
 
   publish:
     needs: checks

@@ -1,13 +1,10 @@
 /*
- * `pnpm release:prepare [stable|canary] [--no-checks]`: new versions and changelogs from the changesets, then every check.
- * It stops at the first stage that fails, and resumes when it is run again.
+ * `pnpm release:prepare [stable|canary] [--no-checks]`: new versions and changelogs from the changesets, then `.ci/release`.
  * What comes of it is for a person to read, and to commit when it is a stable release.
  */
 import { existsSync } from 'node:fs'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createResultsFolder, stagesOfRelease } from '../stages/plan.ts'
-import { resumeStages } from '../stages/resume-stages.ts'
 import { readChannel } from './channels.ts'
 import { pendingChangesets, refuse, tagOf, unfrozenMigrations, unreleasedChanges } from './guards.ts'
 import { readReleasedPackages, type ReleasedPackage } from './packages.ts'
@@ -79,10 +76,7 @@ await versionRoot(packages)
 await recordRelease(root, packages)
 const tagged = packages.filter(({ manifest }) => tagOf(root, manifest) !== undefined)
 refuse(unreleasedChanges(root, tagged))
-if (!process.argv.includes('--no-checks'))
-  refuse(
-    await resumeStages(root, stagesOfRelease(createResultsFolder()), (text) => process.stdout.write(text)),
-  )
+if (!process.argv.includes('--no-checks')) await runOrExit([join(root, '.ci/release'), []], { cwd: root })
 for (const { manifest } of packages) console.log(`${manifest.name} ${manifest.version}`)
 console.log(
   channel === 'stable'

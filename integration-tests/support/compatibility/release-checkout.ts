@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { linkModules, linkThirdParty } from '../readmes/link-modules.ts'
 import { runCommand } from '../services/run-command.ts'
 import { sharedFolder } from '../services/run-folder.ts'
+import { spread } from '../spread.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -26,6 +27,15 @@ export const releases = {
 
 /** Release 2.0. The programs of its manual must keep working, and only its instances may run beside current ones. */
 export const previousRelease: string = releases.thirteenth
+
+/** The releases from `first` on, with their names. A case runs from the previous release, and from one earlier release. */
+export function releasesFrom(
+  first: keyof typeof releases,
+): { readonly name: string; readonly commit: string }[] {
+  const all = Object.entries(releases).map(([name, commit]) => ({ name, commit }))
+  spread(all.filter(({ commit }) => commit !== previousRelease))
+  return all.slice(Object.keys(releases).indexOf(first))
+}
 
 /** The packages, examples and documentation of a release, in a folder that tests share and must not change. */
 export interface ReleaseCheckout {

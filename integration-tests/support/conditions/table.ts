@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { selfSigned, type Certificate } from '../services/certificate.ts'
 import { eventually, until, type PostgresService } from '../services/index.ts'
 import type { TokenIssuer } from '../services/kafka/token-issuer.ts'
+import { spread } from '../spread.ts'
 import { createDeployment, serviceNames, type Deployment, type ServiceName } from './deployment.ts'
 import type { Account, Login, Repair, SecuredBroker } from './secured-broker.ts'
 
@@ -147,6 +148,8 @@ export function testConditions(postgres: PostgresService, start: StartBroker, ca
     expect(shop.output.filter((line) => line.includes(secret))).toEqual([])
   }
   describe('services keep committing, name the cause, and handle each message once after', () => {
+    // Each broker runs the outage, and one of the other conditions.
+    spread(Object.values(conditions).flatMap((one) => (one === conditions.outage ? [] : one.title)))
     for (const [name, cause] of Object.entries(causes)) {
       const condition = conditions[name as keyof Causes]
       test(condition.title, run(condition, cause), testMs)

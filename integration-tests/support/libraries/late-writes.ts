@@ -11,6 +11,7 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { PostgresService } from '../services/index.ts'
 import { startTcpProxy, type TcpProxy } from '../services/tcp-proxy.ts'
+import { spread } from '../spread.ts'
 import type { OpenLibrary, TestedLibrary } from './tested-library.ts'
 
 /** Whether the writes of the work are committed, for each way in which its transaction or savepoint can end. */
@@ -32,7 +33,7 @@ const moments = [
   'slow, after the end',
   'slow, in the next transaction',
 ] as const
-const kinds = ['send', 'schedule', 'signal', 'completeIn'] as const
+const kinds = spread(['send', 'schedule', 'signal', 'completeIn'] as const)
 
 interface Case {
   readonly end: keyof typeof isCommittedAfter
@@ -78,21 +79,11 @@ const completing = defineContract<string>({ name: 'completing', version: 1 })
 const waiting = defineJob<string>({ name: 'waiting', version: 1 })
 const undone = new Error('undone')
 
-/** Describes the cases for one library. A sample has every end and moment, each with only one kind of call. */
-export function describeLateWrites(
-  { name, open }: TestedLibrary,
-  postgres: PostgresService,
-  extent: 'all' | 'sample',
-): void {
+/** Describes the cases for one library. Each end and moment runs with one kind of call. */
+export function describeLateWrites({ name, open }: TestedLibrary, postgres: PostgresService): void {
   const hasSavepoints = !['Kysely', 'a transaction of the storage'].includes(name)
   const cases = (Object.keys(isCommittedAfter) as Case['end'][])
-    .flatMap((end, row) =>
-      moments.flatMap((moment, column) =>
-        kinds
-          .filter((_, index) => extent === 'all' || index === (row + column) % kinds.length)
-          .map((kind): Case => ({ end, moment, kind })),
-      ),
-    )
+    .flatMap((end) => moments.flatMap((moment) => kinds.map((kind): Case => ({ end, moment, kind }))))
     .filter(({ end }) => hasSavepoints || !end.includes('savepoint'))
     .filter(({ moment, kind }) => kind !== 'completeIn' || !moment.startsWith('slow'))
     .filter((one) => !isKnownLimit(name, one))

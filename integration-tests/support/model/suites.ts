@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
 import type { MysqlService, TestDatabase } from '../services/services.ts'
+import { spread } from '../spread.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
 import { remotePartitions, sparePartition, withTenantLimits } from './partitions.ts'
@@ -111,10 +112,9 @@ export function canPlay({ name }: Store, { services, commands }: History): boole
 
 export function testScenarios(store: Store, scenarios: readonly Scenario[]): void {
   const { name, rules, run } = store
-  const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
-  const selected = scenarios.filter(
-    ({ isVariant, history }) => (hasVariants || !isVariant) && canPlay(store, history),
-  )
+  const selected = scenarios.filter(({ history }) => canPlay(store, history))
+  if (name !== 'memory')
+    for (const variants of Map.groupBy(selected, (one) => one.family ?? one.name).values()) spread(variants)
   it.each(selected.map((one) => [one.name, one] as const))(
     '%s',
     async (_, { history, judges }) => {

@@ -13,9 +13,4 @@ if (given !== undefined) {
   fc.configureGlobal({ seed: 1 })
 }
 
-/** The number of runs of a costly property: all in `test:long` and when a failure is repeated, and otherwise a fifth. */
-export function runsOf(all: number): number {
-  return long === '1' || given !== undefined ? all : Math.ceil(all / 5)
-}
-
 export { fc }

@@ -1,4 +1,5 @@
 import { closeSpace, findService, openSpace } from './keeper-client.ts'
+import { testedVersion } from './postgres/postgres-binaries.ts'
 import type { ServiceSource } from './service-definition.ts'
 import type { SpaceAnswer } from './service-keeper.ts'
 
@@ -65,10 +66,11 @@ export class ServiceMissing extends Error {
 }
 
 export async function postgres(): Promise<PostgresService> {
+  const id = testedVersion === 18 ? 'postgres' : `postgres-${String(testedVersion)}`
   return {
-    ...(await found('postgres')),
-    createDatabase: async () => disposable(await openSpace('postgres')),
-    migratedDatabase: async (schema = 'litebus') => disposable(await openSpace('postgres', schema)),
+    ...(await found(id)),
+    createDatabase: async () => disposable(await openSpace(id)),
+    migratedDatabase: async (schema = 'litebus') => disposable(await openSpace(id, schema)),
   }
 }
 

@@ -1,23 +1,20 @@
 import type { BusStorage } from '@litebus/bus'
 import { memoryStorage } from '@litebus/storage-memory'
+import { pick, spread, testRun } from '../spread.ts'
 import { testDatabase, type DatabaseKind } from './test-database.ts'
 
 export type StorageKind = 'memory' | DatabaseKind
 
-/**
- * The storages on which the features of the bus are tested: `describe.each(storageKinds)`. `pnpm test` needs no MySQL, so
- * two areas run the same files again, with other kinds in `LITEBUS_TEST_STORAGES`.
- */
-export const storageKinds = (process.env.LITEBUS_TEST_STORAGES?.split(',') ?? [
-  'memory',
-  'PostgreSQL',
-]) as readonly StorageKind[]
+/** The storages on which the features of the bus are tested: `describe.each(storageKinds)`. A case runs in memory and on one database. */
+export const storageKinds: readonly StorageKind[] = testRun?.hasTools
+  ? ['memory', ...spread<DatabaseKind>(['PostgreSQL', 'MySQL', 'MariaDB'], { PostgreSQL: 2 })]
+  : ['memory', 'PostgreSQL']
 
-/** For tests that run on one storage: memory, or the first kind of that variable. */
-export const storageKind: StorageKind = storageKinds[0] ?? 'memory'
+/** For a file whose tests run on one storage. */
+export const storageKind: StorageKind = pick(['memory', 'MySQL', 'memory', 'MariaDB'])
 
-/** For tests that run on one database: PostgreSQL, or the first database of that variable. */
-export const databaseKind: DatabaseKind = storageKinds.find((kind) => kind !== 'memory') ?? 'PostgreSQL'
+/** For a file whose tests run on one database. */
+export const databaseKind: DatabaseKind = pick(['PostgreSQL', 'MySQL', 'PostgreSQL', 'MariaDB'])
 
 /** Whether a storage of this kind can be a partition. */
 export const canPartition = (kind: StorageKind): boolean => kind === 'memory' || kind === 'PostgreSQL'

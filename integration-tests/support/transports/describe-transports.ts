@@ -1,11 +1,11 @@
 import { afterAll, beforeAll } from '@jest/globals'
 import type { Scope, TransportProfile } from '@litebus/conformance'
 import { describeWithServices } from '../services/describe-with-services.ts'
+import { spread } from '../spread.ts'
 import type { BrokerAddress } from './broker-address.ts'
 import { openPath, type MessagePath } from './message-path.ts'
 import { testedTransports, type PreparedBroker, type TestedTransport } from './tested-transports.ts'
 
-const isLong = process.env['LITEBUS_LONG'] === '1'
 /** Long for a stall, and short enough to be renewed several times in the outages of the long run. */
 const patientHoldMs = 40_000
 
@@ -17,10 +17,6 @@ export interface TransportUnderTest {
   readonly address: () => BrokerAddress
   /** What the broker knows of those who consume a source; see {@link PreparedBroker.membership}. */
   readonly membership: (source: string) => Promise<unknown>
-  /**
-   * Selects among cases that each start a process: all in long mode, else every second one, alternating by transport.
-   */
-  readonly share: <T>(cases: readonly T[]) => readonly T[]
   /** Opens a broker and an empty PostgreSQL schema, hands both to `work`, and closes everything afterwards. */
   readonly withPath: (work: (path: MessagePath) => Promise<void>) => Promise<void>
   /**
@@ -30,14 +26,14 @@ export interface TransportUnderTest {
   readonly withPatientPath: TransportUnderTest['withPath']
 }
 
-/** Describes the same tests for every transport, or for some of them, each with a PostgreSQL behind it. */
+/** Describes the same tests for every transport, or for some of them, each with a PostgreSQL behind it. A case runs in memory and on one broker. */
 export async function describeTransports(
   title: string,
   define: (transport: TransportUnderTest) => void,
   among: readonly TestedTransport[] = testedTransports,
 ): Promise<void> {
-  for (const [turn, { name, services, profile, prepare, isLongOnly = false }] of among.entries()) {
-    if (isLongOnly && !isLong) continue
+  spread(among.filter(({ remote }) => remote))
+  for (const { name, services, profile, prepare } of among) {
     await describeWithServices(`${title} (${name})`, ['postgres', ...services], (provided) => {
       const resources = new AsyncDisposableStack()
       let broker: PreparedBroker | undefined
@@ -69,7 +65,6 @@ export async function describeTransports(
           return address
         },
         membership: async (source) => prepared().membership?.(source),
-        share: (cases) => cases.filter((_, index) => isLong || index % 2 === turn % 2),
         withPath: (work) => withPath(work),
         withPatientPath: (work) => withPath(work, patientHoldMs),
       })

@@ -11,6 +11,7 @@ import { removeAll } from '../services/kafka/kafka-topics.ts'
 import { askSns } from '../services/sqs/sns-rules.ts'
 import { startFauxqs } from '../services/sqs/start-fauxqs.ts'
 import { connectTo, type ServiceBrokerAddress } from './service-transport.ts'
+import { spread } from '../spread.ts'
 
 /** A broker without any topology. */
 export interface ServiceBroker extends AsyncDisposable {
@@ -129,13 +130,14 @@ const brokers: readonly (readonly [name: string, needs: readonly ServiceName[], 
   ],
 ]
 
-/** Describes the same tests for each transport, or `only` for some. */
+/** Describes the same tests for each transport, or `only` for some. A case runs in memory and on one broker. */
 export async function describeServiceBrokers<Name extends ServiceName>(
   title: string,
   needs: readonly Name[],
   define: (open: () => Promise<ServiceBroker>, services: Provided<Name>) => void,
   only?: readonly string[],
 ): Promise<void> {
+  spread(brokers.map(([name]) => name).filter((name) => name !== 'memory'))
   for (const [name, own, open] of brokers.filter(([one]) => only?.includes(one) ?? true))
     await describeWithServices<ServiceName>(`${title} on ${name}`, [...needs, ...own], (services) => {
       define(async () => {

@@ -49,8 +49,6 @@ export interface TestedTransport {
   readonly profile: TransportProfile
   /** Whether other processes can reach it. */
   readonly remote: boolean
-  /** Whether `describeTransports` leaves it to `test:long`. */
-  readonly isLongOnly?: boolean
   /** Prepares a broker for all tests of a file, with the services that it named. */
   readonly prepare: (scope: Scope, services: Provided<ServiceName>) => Promise<PreparedBroker>
 }
@@ -134,7 +132,6 @@ export const testedTransports: readonly TestedTransport[] = [
     package: 'transport-postgres',
     services: ['postgres'],
     profile: postgresProfile(),
-    isLongOnly: true,
     remote: true,
     async prepare(scope, { postgres }) {
       const { url } = scope.use(await postgres.createDatabase())

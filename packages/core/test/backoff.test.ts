@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
+import { describeSeeds } from '../../../integration-tests/support/random/describe-seeds.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
 import { backoffDelayMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
 import { clampTimerMs } from '../src/util/time/system-clock.ts'
@@ -18,19 +19,21 @@ const options = fc.record<BackoffOptions>({
 }) as fc.Arbitrary<BackoffOptions>
 
 describe('backoffDelayMs', () => {
-  it('is finite, not negative and short enough for a timer, whatever it is given', async () => {
-    await fc.assert(
-      fc.property(
-        anyNumber,
-        options,
-        fc.double({ min: 0, max: 0.999_999, noNaN: true }),
-        (attempt, given, random) => {
-          const delay = backoffDelayMs(attempt, given, () => random)
-          expect(delay >= 0 && delay <= maxTimerMs).toBe(true)
-        },
-      ),
-      { numRuns: runsOf(5000) },
-    )
+  describeSeeds((seed) => {
+    it('is finite, not negative and short enough for a timer, whatever it is given', async () => {
+      await fc.assert(
+        fc.property(
+          anyNumber,
+          options,
+          fc.double({ min: 0, max: 0.999_999, noNaN: true }),
+          (attempt, given, random) => {
+            const delay = backoffDelayMs(attempt, given, () => random)
+            expect(delay >= 0 && delay <= maxTimerMs).toBe(true)
+          },
+        ),
+        { numRuns: 1000, seed },
+      )
+    })
   })
 
   it.each([

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
+import { describeSeeds } from '../../../integration-tests/support/random/describe-seeds.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { InboxIngressError, type Headers, type HeaderValue, type InboundMessage } from '../src/index.ts'
 import { checkHeaderBounds, headerBounds } from '../src/transport-kit/wire/header-bounds.ts'
 import { hopHeaders } from '../src/adapter.ts'
@@ -131,48 +132,50 @@ describe('readHeaders', () => {
     }).headers
     expect(headers).toEqual({ shop: 'ž', count: '7', flag: 'true', raw: 'ok', list: '[1,"AQ=="]' })
   })
-  it('either reads any headers within the bounds or throws an ingress error', async () => {
-    const name = fc.oneof(
-      fc.string({ maxLength: 20 }),
-      fc.constantFrom(
-        ...Object.keys(required),
-        'litebus-visible-after',
-        'litebus-visible-after-delay',
-        'litebus-trace-context',
-        'traceparent',
-        'correlation-id',
-        'tenant-id',
-        'litebus-ordering-key',
-      ),
-    )
-    const { value } = fc.letrec<{ value: HeaderValue; leaf: HeaderValue }>((tie) => ({
-      leaf: fc.oneof(
-        fc.string({ unit: 'binary' }),
-        fc.integer(),
-        fc.double(),
-        fc.bigInt(),
-        fc.boolean(),
-        fc.constant(null),
-        fc.uint8Array(),
-        fc.date({ noInvalidDate: false }),
-      ),
-      value: fc.oneof(
-        { maxDepth: 5 },
-        tie('leaf'),
-        fc.array(tie('value'), { maxLength: 3 }),
-        fc.dictionary(fc.string(), tie('value'), { maxKeys: 3 }),
-      ),
-    }))
-    await fc.assert(
-      fc.property(fc.dictionary(name, value), fc.boolean(), (headers, trustApplicationHeaders) => {
-        const refused = thrownBy(() => {
-          checkHeaderBounds(headers)
-          readHeaders(inbound({ ...required, ...headers }), { trustApplicationHeaders, nowMs: 0 })
-        })
-        expect(refused === undefined || refused instanceof InboxIngressError).toBe(true)
-      }),
-      { numRuns: runsOf(5000) },
-    )
+  describeSeeds((seed) => {
+    it('either reads any headers within the bounds or throws an ingress error', async () => {
+      const name = fc.oneof(
+        fc.string({ maxLength: 20 }),
+        fc.constantFrom(
+          ...Object.keys(required),
+          'litebus-visible-after',
+          'litebus-visible-after-delay',
+          'litebus-trace-context',
+          'traceparent',
+          'correlation-id',
+          'tenant-id',
+          'litebus-ordering-key',
+        ),
+      )
+      const { value } = fc.letrec<{ value: HeaderValue; leaf: HeaderValue }>((tie) => ({
+        leaf: fc.oneof(
+          fc.string({ unit: 'binary' }),
+          fc.integer(),
+          fc.double(),
+          fc.bigInt(),
+          fc.boolean(),
+          fc.constant(null),
+          fc.uint8Array(),
+          fc.date({ noInvalidDate: false }),
+        ),
+        value: fc.oneof(
+          { maxDepth: 5 },
+          tie('leaf'),
+          fc.array(tie('value'), { maxLength: 3 }),
+          fc.dictionary(fc.string(), tie('value'), { maxKeys: 3 }),
+        ),
+      }))
+      await fc.assert(
+        fc.property(fc.dictionary(name, value), fc.boolean(), (headers, trustApplicationHeaders) => {
+          const refused = thrownBy(() => {
+            checkHeaderBounds(headers)
+            readHeaders(inbound({ ...required, ...headers }), { trustApplicationHeaders, nowMs: 0 })
+          })
+          expect(refused === undefined || refused instanceof InboxIngressError).toBe(true)
+        }),
+        { numRuns: 1000, seed },
+      )
+    })
   })
 })
 

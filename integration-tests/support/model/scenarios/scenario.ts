@@ -7,8 +7,8 @@ export interface Scenario {
   /** The rules that must have a case to judge. */
   readonly judges: readonly RuleName[]
   readonly history: History
-  /** It differs little from another one, so a database runs it only in `test:long`. */
-  readonly isVariant?: boolean
+  /** The name of the first of several scenarios that differ little. A database runs one of them. */
+  readonly family?: string
 }
 
 export function scenario(
@@ -26,7 +26,7 @@ export function scenario(
 }
 
 export const variantsOfFirst = (all: readonly Scenario[]): Scenario[] =>
-  all.map((one, index) => ({ ...one, isVariant: index > 0 }))
+  all.map((one) => ({ ...one, family: all[0]?.name ?? one.name }))
 
 export const on = 0
 export const job = { send: 'job' } as const

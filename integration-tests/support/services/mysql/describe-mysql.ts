@@ -1,12 +1,14 @@
+import { spread } from '../../spread.ts'
 import { describeWithServices } from '../describe-with-services.ts'
 import type { MysqlService } from '../services.ts'
 import type { MysqlFlavour } from './start-mysql-node.ts'
 
-/** Describes the same tests on MySQL and on MariaDB. */
+/** Describes the same tests on MySQL and on MariaDB. A case runs on one of them. */
 export async function describeMysql(
   title: string,
   define: (server: MysqlService, flavour: MysqlFlavour) => void,
 ): Promise<void> {
+  spread(['MySQL', 'MariaDB'])
   await describeWithServices(`${title} on MySQL`, ['mysql'], ({ mysql }) => {
     define(mysql, 'MySQL')
   })

@@ -1,6 +1,6 @@
 import { startContainer } from '../container-engine.ts'
-import type { ServiceDefinition } from '../service-definition.ts'
-import { findPostgresBinaries } from './postgres-binaries.ts'
+import type { RunningService, ServiceDefinition } from '../service-definition.ts'
+import { findPostgresBinaries, type PostgresVersion } from './postgres-binaries.ts'
 import { postgresDatabases } from './postgres-databases.ts'
 import { probePostgres, startPostgresNode } from './start-postgres-node.ts'
 
@@ -31,14 +31,25 @@ export const postgresDefinition: ServiceDefinition = {
       await container.stop()
     })
   },
-  async startOwn() {
-    if ((await findPostgresBinaries()) === undefined) return undefined
-    // Every copy of a database forces a checkpoint, after which each changed page would be logged in full.
-    const node = await startPostgresNode({
-      settings: { max_connections: maxConnections, full_page_writes: 'off' },
-    })
-    return postgresDatabases(node.url, async () => {
-      await node[Symbol.asyncDispose]()
-    })
-  },
+  startOwn: async () => ((await findPostgresBinaries()) === undefined ? undefined : startOwn(18)),
+}
+
+/** The oldest and the newest supported version, on which the tests of the storage run too. */
+export const otherPostgresDefinitions = ([15, 19] as const).map((version): ServiceDefinition => ({
+  id: `postgres-${String(version)}`,
+  title: `PostgreSQL ${String(version)}`,
+  variable: `POSTGRES_${String(version)}_URL`,
+  howToGet: 'use .ci/tools',
+  probe: probePostgres,
+  attach: postgresDefinition.attach,
+  startOwn: () => startOwn(version),
+}))
+
+async function startOwn(version: PostgresVersion): Promise<RunningService> {
+  // Every copy of a database forces a checkpoint, after which each changed page would be logged in full.
+  const settings = { max_connections: maxConnections, full_page_writes: 'off' }
+  const node = await startPostgresNode({ version, settings })
+  return postgresDatabases(node.url, async () => {
+    await node[Symbol.asyncDispose]()
+  })
 }

@@ -1,12 +1,16 @@
 import { describe, expect, it } from '@jest/globals'
+import { spread } from '../../../support/spread.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { expectLifetimeAsPlain } from '../../../support/workflows/lifetime/on-bus.ts'
 import { expectSameAsPlain, expectSameOnRunningBus } from '../../../support/workflows/on-bus.ts'
 import { countSharedCheckpoints } from '../../../support/workflows/shared-checkpoints.ts'
 
 const firstSeed = Number(process.env.LITEBUS_SEED ?? 1000)
-const seedsOf = (count: number, perTest: number) =>
-  Array.from({ length: count / perTest }, (_, index) => firstSeed + index * perTest)
+/** A fifth of them runs. */
+const seedsOf = (count: number, perTest: number) => {
+  const seeds = Array.from({ length: count / perTest }, (_, index) => firstSeed + index * perTest)
+  return [...Map.groupBy(seeds, (_, index) => Math.floor(index / 5)).values()].flatMap((five) => spread(five))
+}
 
 describe.each(storageKinds)('generated workflows in %s', (kind) => {
   const isInMemory = kind === 'memory'

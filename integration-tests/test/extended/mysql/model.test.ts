@@ -3,9 +3,8 @@ import { scenarios } from '../../../support/model/scenarios/index.ts'
 import { mysqlStore, testScenarios } from '../../../support/model/suites.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 
-await describeMysql('the model', (server, flavour) => {
+await describeMysql('the model', (server) => {
   const store = mysqlStore(server)
   testHistories(store)
-  if (flavour === 'MySQL' || process.env['LITEBUS_LONG'] === '1')
-    testScenarios(store, Object.values(scenarios).flat())
+  testScenarios(store, Object.values(scenarios).flat())
 })

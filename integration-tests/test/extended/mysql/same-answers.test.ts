@@ -6,7 +6,8 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import type { BusStorage } from '@litebus/bus'
 import { uuidV7 } from '@litebus/core/internal'
 import type { LeasedEnvelope, Lease, NewTimer } from '@litebus/core/adapter'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -267,40 +268,42 @@ await describeWithServices('all storages', ['postgres', 'mysql', 'mariadb'], () 
   })
   afterAll(() => resources.disposeAsync())
 
-  it.each(kinds)(
-    'give the same answers in random histories of $title',
-    async ({ actionsOf, histories, reaches }) => {
-      async function play(storage: Storage, steps: readonly (readonly unknown[])[]): Promise<string[]> {
-        const actions = await actionsOf(stageOn(storage))
-        const answers = []
-        for (const [name, ...given] of steps)
-          answers.push(
-            JSON.stringify([
-              name,
-              given,
-              await actions[String(name)]?.(...(given as never[])),
-              await actions.look?.(),
-            ]),
-          )
-        return answers
-      }
-      const seen: string[] = []
-      await fc.assert(
-        fc.property(histories, async (steps) => {
-          const answers = await Promise.all(
-            [...storages].map(async ([kind, storage]) => [kind, await play(storage, steps)] as const),
-          )
-          const ofMemory = answers[0]?.[1] ?? []
-          expect(Object.fromEntries(answers)).toEqual(
-            Object.fromEntries(answers.map(([kind]) => [kind, ofMemory])),
-          )
-          seen.push(...ofMemory)
-        }),
-        { numRuns: runsOf(250) },
-      )
-      // Histories that never reach a rule would agree too.
-      expect(reaches.filter((answer) => !seen.some((line) => line.includes(answer)))).toEqual([])
-    },
-    900_000,
-  )
+  describeSeeds((seed) => {
+    it.each(kinds)(
+      'give the same answers in random histories of $title',
+      async ({ actionsOf, histories, reaches }) => {
+        async function play(storage: Storage, steps: readonly (readonly unknown[])[]): Promise<string[]> {
+          const actions = await actionsOf(stageOn(storage))
+          const answers = []
+          for (const [name, ...given] of steps)
+            answers.push(
+              JSON.stringify([
+                name,
+                given,
+                await actions[String(name)]?.(...(given as never[])),
+                await actions.look?.(),
+              ]),
+            )
+          return answers
+        }
+        const seen: string[] = []
+        await fc.assert(
+          fc.property(histories, async (steps) => {
+            const answers = await Promise.all(
+              [...storages].map(async ([kind, storage]) => [kind, await play(storage, steps)] as const),
+            )
+            const ofMemory = answers[0]?.[1] ?? []
+            expect(Object.fromEntries(answers)).toEqual(
+              Object.fromEntries(answers.map(([kind]) => [kind, ofMemory])),
+            )
+            seen.push(...ofMemory)
+          }),
+          { numRuns: 50, seed },
+        )
+        // Histories that never reach a rule would agree too.
+        expect(reaches.filter((answer) => !seen.some((line) => line.includes(answer)))).toEqual([])
+      },
+      900_000,
+    )
+  })
 })

@@ -11,7 +11,8 @@ import {
   silentLogger as logger,
   type InboxStore,
 } from '@litebus/core'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 import { by, hour } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
@@ -127,50 +128,53 @@ async function refused(action: Promise<unknown>): Promise<{ count: number }> {
 const resultsIn = (rows: readonly Row[]): number =>
   rows.flatMap(({ steps }) => steps.flatMap(({ value }) => value?.match(/"text":/gu) ?? [])).length
 
-test.each(storageKinds)(
-  'each action changes the messages that its plan has counted, in %s',
-  async (kind) => {
-    const effective = new Set<string>()
-    const property = fc.property(
-      fc.array(tree(2), { minLength: 1, maxLength: 2 }),
-      fc.array(ending, { maxLength: 2 }),
-      fc.array(move, { minLength: 6, maxLength: 10 }),
-      async (trees, plain, moves) => {
-        await using data = await testStorage(kind)
-        await using bus = await createTestBus({ ...data.forTestBus(), handlers, logger })
-        const operator = operatorOf(bus.storage)
-        for (const one of trees) await bus.send(branch, one)
-        for (const one of plain) await bus.send(leaf, one)
-        for (const one of moves) {
-          await bus.advance(61_000)
-          // The test bus records each send in its outbox.
-          await bus.storage.outbox.purge({ states: ['awaiting'] })
-          const before = await snapshot(bus.storage.inbox)
-          const candidates = before.filter(appliesTo[one.action] ?? (() => true))
-          const [first, ...others] = one.picks.flatMap((pick) => candidates[pick % candidates.length] ?? [])
-          if (first === undefined) continue
-          const { count, relatives = 0, copiedResults } = await perform(operator, one, [first, ...others])
-          const after = new Map((await snapshot(bus.storage.inbox)).map((row) => [row.id, row]))
-          const touched = before.filter((row) => !isDeepStrictEqual(row, after.get(row.id)))
-          const parents = touched.filter(
-            (row) =>
-              copiedResults !== undefined &&
-              isDeepStrictEqual(row, { ...after.get(row.id), steps: row.steps }),
-          )
-          expect(resultsIn(parents) - resultsIn(parents.flatMap(({ id }) => after.get(id) ?? []))).toBe(
-            copiedResults ?? 0,
-          )
-          const changed = touched.filter((row) => !parents.includes(row))
-          expect([one, changed.length]).toEqual([one, count + relatives])
-          if (count > 0) effective.add(one.action)
-        }
-      },
-    )
-    await fc.assert(property, {
-      numRuns: runsOf(kind === 'memory' ? 1000 : 60),
-      endOnFailure: kind !== 'memory',
-    })
-    expect(effective).toEqual(new Set(actions))
-  },
-  600_000,
-)
+describeSeeds((seed) => {
+  test.each(storageKinds)(
+    'each action changes the messages that its plan has counted, in %s',
+    async (kind) => {
+      const effective = new Set<string>()
+      const property = fc.property(
+        fc.array(tree(2), { minLength: 1, maxLength: 2 }),
+        fc.array(ending, { maxLength: 2 }),
+        fc.array(move, { minLength: 6, maxLength: 10 }),
+        async (trees, plain, moves) => {
+          await using data = await testStorage(kind)
+          await using bus = await createTestBus({ ...data.forTestBus(), handlers, logger })
+          const operator = operatorOf(bus.storage)
+          for (const one of trees) await bus.send(branch, one)
+          for (const one of plain) await bus.send(leaf, one)
+          for (const one of moves) {
+            await bus.advance(61_000)
+            // The test bus records each send in its outbox.
+            await bus.storage.outbox.purge({ states: ['awaiting'] })
+            const before = await snapshot(bus.storage.inbox)
+            const candidates = before.filter(appliesTo[one.action] ?? (() => true))
+            const [first, ...others] = one.picks.flatMap((pick) => candidates[pick % candidates.length] ?? [])
+            if (first === undefined) continue
+            const { count, relatives = 0, copiedResults } = await perform(operator, one, [first, ...others])
+            const after = new Map((await snapshot(bus.storage.inbox)).map((row) => [row.id, row]))
+            const touched = before.filter((row) => !isDeepStrictEqual(row, after.get(row.id)))
+            const parents = touched.filter(
+              (row) =>
+                copiedResults !== undefined &&
+                isDeepStrictEqual(row, { ...after.get(row.id), steps: row.steps }),
+            )
+            expect(resultsIn(parents) - resultsIn(parents.flatMap(({ id }) => after.get(id) ?? []))).toBe(
+              copiedResults ?? 0,
+            )
+            const changed = touched.filter((row) => !parents.includes(row))
+            expect([one, changed.length]).toEqual([one, count + relatives])
+            if (count > 0) effective.add(one.action)
+          }
+        },
+      )
+      await fc.assert(property, {
+        numRuns: kind === 'memory' ? 200 : 12,
+        seed,
+        endOnFailure: kind !== 'memory',
+      })
+      expect(effective).toEqual(new Set(actions))
+    },
+    600_000,
+  )
+})

@@ -14,7 +14,8 @@ import {
   type EveryState,
 } from '../../../support/operations/every-state.ts'
 import { relativesOf } from '../../../support/operations/notes.ts'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 import { by } from '../../../support/operations/in-memory.ts'
 
@@ -222,35 +223,37 @@ describe(`a message in ${databaseKind}`, () => {
     }
   }
 
-  it.each(Object.entries(situations))('that %s is offered only actions that have an effect', (_, create) =>
-    fc.assert(
-      fc.property(fc.nat(), fc.boolean(), fc.boolean(), async (turn, hasKey, hasTenant) => {
-        const arrange = async () => {
-          const correlationId = uuidV7()
-          const options = {
-            correlationId,
-            ...(hasKey && { orderingKey: uuidV7() }),
-            ...(hasTenant && { tenantId: 'a' }),
+  describeSeeds((seed) => {
+    it.each(Object.entries(situations))('that %s is offered only actions that have an effect', (_, create) =>
+      fc.assert(
+        fc.property(fc.nat(), fc.boolean(), fc.boolean(), async (turn, hasKey, hasTenant) => {
+          const arrange = async () => {
+            const correlationId = uuidV7()
+            const options = {
+              correlationId,
+              ...(hasKey && { orderingKey: uuidV7() }),
+              ...(hasTenant && { tenantId: 'a' }),
+            }
+            return { correlationId, id: await create(options) }
           }
-          return { correlationId, id: await create(options) }
-        }
-        const example = await arrange()
-        const { allowedActions = [], steps = [] } =
-          (await service.operations.message('inbox', example.id)) ?? {}
-        const page = await service.pages.html(`?page=message&axis=inbox&id=${example.id}`)
-        expect(allowedActions).not.toEqual([])
-        for (const [index, name] of allowedActions.entries()) {
-          expect(page).toContain(`?page=${name.replace('FromStep', '')}`)
-          const { id, correlationId } = await arrange()
-          // A redrive waits for its outcome, and so for the children of a workflow.
-          if (name === 'redrive') await service.operations.act({ action: 'runNow', causationId: id }, by)
-          const request = await withChoice(requestOf(name, id, steps[0]?.name ?? ''))
-          await check(tools[(turn + index) % tools.length] ?? 'API', request, correlationId)
-        }
-      }),
-      { numRuns: runsOf(10), endOnFailure: true },
-    ),
-  )
+          const example = await arrange()
+          const { allowedActions = [], steps = [] } =
+            (await service.operations.message('inbox', example.id)) ?? {}
+          const page = await service.pages.html(`?page=message&axis=inbox&id=${example.id}`)
+          expect(allowedActions).not.toEqual([])
+          for (const [index, name] of allowedActions.entries()) {
+            expect(page).toContain(`?page=${name.replace('FromStep', '')}`)
+            const { id, correlationId } = await arrange()
+            // A redrive waits for its outcome, and so for the children of a workflow.
+            if (name === 'redrive') await service.operations.act({ action: 'runNow', causationId: id }, by)
+            const request = await withChoice(requestOf(name, id, steps[0]?.name ?? ''))
+            await check(tools[(turn + index) % tools.length] ?? 'API', request, correlationId)
+          }
+        }),
+        { numRuns: 2, seed, endOnFailure: true },
+      ),
+    )
+  })
 })
 
 describe(`more than a page of each kind in ${databaseKind}`, () => {

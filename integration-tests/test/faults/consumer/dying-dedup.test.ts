@@ -25,8 +25,8 @@ const deaths: readonly {
 
 await describeTransports(
   'a consumer that deduplicates and dies by SIGKILL',
-  ({ address, share, withPath }) => {
-    it.each(share(deaths))(
+  ({ address, withPath }) => {
+    it.each(deaths)(
       '$step (transactional: $transactional) leaves $runs run to the next, and $effects effect in all',
       ({ step, transactional, runs, effects }) =>
         withPath(async (path) => {

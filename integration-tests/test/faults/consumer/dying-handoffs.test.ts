@@ -35,12 +35,12 @@ const hops = [
 
 await describeTransports(
   'a process that dies by SIGKILL in a handoff',
-  ({ address, profile, share, withPath }) => {
+  ({ address, profile, withPath }) => {
     const { delayedDelivery, maxDelayMs, deduplication } = profile.kinds.plain
     // The next process repeats the hop, which a deduplicating destination stores once.
     const copiesOf = ({ copies }: (typeof steps)[number]): readonly number[] => (deduplication ? [1] : copies)
-    const cases = hops.flatMap((hop, index) =>
-      share(index === 0 ? steps : steps.toReversed()).map((step) => ({
+    const cases = hops.flatMap((hop) =>
+      steps.map((step) => ({
         ...hop,
         ...step,
         copies: copiesOf(step),

@@ -24,10 +24,9 @@ const modes = [
 
 await describeTransports(
   'a process that dies by SIGKILL while it takes deliveries into its inbox',
-  ({ address, share, withPath }) => {
-    const cases = share(modes.flatMap((mode) => steps.map((step) => ({ ...mode, ...step }))))
+  ({ address, withPath }) => {
     describe.each(modes)('$mode', ({ batchSize }) => {
-      it.each(cases.filter((one) => one.batchSize === batchSize))(
+      it.each(steps)(
         '$step loses nothing, and each message is one row',
         ({ step, writes, hears }) =>
           withPath(async (path) => {

@@ -7,7 +7,8 @@ import { toStandardJsonSchema } from '@valibot/to-json-schema'
 import * as v from 'valibot'
 import { z } from 'zod'
 import { contracts, documentOf, handlerOf } from '../../../support/contracts/check-documents.ts'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 
 const isShort = (text: string) => text.length < 3
 const [day, time] = ['2027-01-01', '2027-01-01T09:00:00Z']
@@ -113,96 +114,99 @@ const changes = [
   'former kind',
 ] as const
 
-it.each(['zod', 'valibot'] as const)(
-  'with %s, the check fails if a message is refused or read differently, and passes without a change',
-  async (library) => {
-    const counts = { harmful: 0, passed: 0 }
-    const eventOf = (shape: readonly Field[]): MessageContract<unknown> =>
-      defineContract<unknown>({
-        name: 'placed',
-        version: 1,
-        stream: 'orders',
-        schema: libraries[library](shape),
-      })
-    const filesOf = (writer: readonly Field[], reader: readonly Field[]) => [
-      documentOf('orders', { publishes: [eventOf(writer)] }),
-      documentOf('billing', { handlers: [handlerOf(eventOf(reader))] }),
-    ]
-    /** What the handler gets for the message of a writer; undefined if it is refused. */
-    const read = async (writer: readonly Field[], reader: readonly Field[]) => {
-      const got: { lines: Record<string, unknown>[] }[] = []
-      await using bus = await createTestBus({
-        handlers: [
-          defineHandler({ contract: eventOf(reader), handle: (one) => void got.push(one as never) }),
-        ],
-        logger,
-      })
-      await bus.storage.inbox.append([
-        {
-          id: crypto.randomUUID(),
-          contractName: 'placed',
-          contractVersion: 1,
-          body: Buffer.from(JSON.stringify(messageOf(writer))),
-        },
-      ])
-      await bus.runUntilIdle()
-      return got[0]?.lines
-    }
-    /** The writer means what its own schema would read. */
-    const isMisread = async (writer: readonly Field[], reader: readonly Field[]) => {
-      const [meant = [], got] = [await read(writer, writer), await read(writer, reader)]
-      return (
-        got?.some((line, at) =>
-          reader.some(
-            ({ name }) => meant[at]?.[name] !== undefined && !isDeepStrictEqual(meant[at][name], line[name]),
-          ),
-        ) ?? true
+describeSeeds((seed) => {
+  it.each(['zod', 'valibot'] as const)(
+    'with %s, the check fails if a message is refused or read differently, and passes without a change',
+    async (library) => {
+      const counts = { harmful: 0, passed: 0 }
+      const eventOf = (shape: readonly Field[]): MessageContract<unknown> =>
+        defineContract<unknown>({
+          name: 'placed',
+          version: 1,
+          stream: 'orders',
+          schema: libraries[library](shape),
+        })
+      const filesOf = (writer: readonly Field[], reader: readonly Field[]) => [
+        documentOf('orders', { publishes: [eventOf(writer)] }),
+        documentOf('billing', { handlers: [handlerOf(eventOf(reader))] }),
+      ]
+      /** What the handler gets for the message of a writer; undefined if it is refused. */
+      const read = async (writer: readonly Field[], reader: readonly Field[]) => {
+        const got: { lines: Record<string, unknown>[] }[] = []
+        await using bus = await createTestBus({
+          handlers: [
+            defineHandler({ contract: eventOf(reader), handle: (one) => void got.push(one as never) }),
+          ],
+          logger,
+        })
+        await bus.storage.inbox.append([
+          {
+            id: crypto.randomUUID(),
+            contractName: 'placed',
+            contractVersion: 1,
+            body: Buffer.from(JSON.stringify(messageOf(writer))),
+          },
+        ])
+        await bus.runUntilIdle()
+        return got[0]?.lines
+      }
+      /** The writer means what its own schema would read. */
+      const isMisread = async (writer: readonly Field[], reader: readonly Field[]) => {
+        const [meant = [], got] = [await read(writer, writer), await read(writer, reader)]
+        return (
+          got?.some((line, at) =>
+            reader.some(
+              ({ name }) =>
+                meant[at]?.[name] !== undefined && !isDeepStrictEqual(meant[at][name], line[name]),
+            ),
+          ) ?? true
+        )
+      }
+      await fc.assert(
+        fc.property(
+          anyField,
+          anyField,
+          anyField,
+          fc.constantFrom(...changes),
+          fc.constantFrom('writer', 'reader', 'both'),
+          async (first, second, other, change, side) => {
+            const [a, b] = [
+              { ...first, name: 'a' },
+              { ...second, name: 'b' },
+            ]
+            const before = [a, b]
+            const after = {
+              none: before,
+              remove: [b],
+              add: [a, b, { ...other, name: 'c' }],
+              rename: [{ ...a, name: 'c' }, b],
+              mode: [{ ...a, mode: other.mode }, b],
+              kind: [{ ...a, kind: other.kind }, b],
+              'next kind': [{ ...a, kind: a.kind + 1 }, b],
+              'former kind': [{ ...a, kind: a.kind - 1 }, b],
+            }[change]
+            const [writer, reader] = [side === 'reader' ? before : after, side === 'writer' ? before : after]
+            // During the deployment, each release of the writer meets each of the reader.
+            const isHarmful =
+              change === 'rename' ||
+              (change === 'remove' && side === 'writer') ||
+              (await isMisread(before, reader)) ||
+              (await isMisread(writer, before))
+            const { code } = await contracts(
+              ...filesOf(writer, reader),
+              '--ci',
+              '--previous',
+              ...filesOf(before, before),
+            )
+            expect(isHarmful ? [3] : isDeepStrictEqual(before, after) ? [0] : [0, 3]).toContain(code)
+            counts.harmful += Number(isHarmful)
+            counts.passed += Number(code === 0 && !isDeepStrictEqual(before, after))
+          },
+        ),
+        { numRuns: 120, seed },
       )
-    }
-    await fc.assert(
-      fc.property(
-        anyField,
-        anyField,
-        anyField,
-        fc.constantFrom(...changes),
-        fc.constantFrom('writer', 'reader', 'both'),
-        async (first, second, other, change, side) => {
-          const [a, b] = [
-            { ...first, name: 'a' },
-            { ...second, name: 'b' },
-          ]
-          const before = [a, b]
-          const after = {
-            none: before,
-            remove: [b],
-            add: [a, b, { ...other, name: 'c' }],
-            rename: [{ ...a, name: 'c' }, b],
-            mode: [{ ...a, mode: other.mode }, b],
-            kind: [{ ...a, kind: other.kind }, b],
-            'next kind': [{ ...a, kind: a.kind + 1 }, b],
-            'former kind': [{ ...a, kind: a.kind - 1 }, b],
-          }[change]
-          const [writer, reader] = [side === 'reader' ? before : after, side === 'writer' ? before : after]
-          // During the deployment, each release of the writer meets each of the reader.
-          const isHarmful =
-            change === 'rename' ||
-            (change === 'remove' && side === 'writer') ||
-            (await isMisread(before, reader)) ||
-            (await isMisread(writer, before))
-          const { code } = await contracts(
-            ...filesOf(writer, reader),
-            '--ci',
-            '--previous',
-            ...filesOf(before, before),
-          )
-          expect(isHarmful ? [3] : isDeepStrictEqual(before, after) ? [0] : [0, 3]).toContain(code)
-          counts.harmful += Number(isHarmful)
-          counts.passed += Number(code === 0 && !isDeepStrictEqual(before, after))
-        },
-      ),
-      { numRuns: runsOf(600) },
-    )
-    expect(Math.min(counts.harmful, counts.passed)).toBeGreaterThan(5)
-  },
-  300_000,
-)
+      expect(Math.min(counts.harmful, counts.passed)).toBeGreaterThan(5)
+    },
+    300_000,
+  )
+})

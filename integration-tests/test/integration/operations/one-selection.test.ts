@@ -10,7 +10,8 @@ import {
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
 import { rerunsOf, signalsOf } from '../../../support/operations/one-action.ts'
 import { sentencesOf } from '../../../support/operations/notes.ts'
@@ -88,37 +89,39 @@ const selections = fc.record({
 })
 
 describe.each(storageKinds)('one selection in %s', (kind) => {
-  it.each(Object.entries(actions))('%s changes what is listed, or names what it leaves out', (_, act) =>
-    fc.assert(
-      fc.property(messages, selections, async (all, { state, tenant, more }) => {
-        await using bus = await open(kind)
-        const ids: string[] = []
-        for (const { contract, fate, tenantId } of all)
-          ids.push((await bus.send(contract, fate, { tenantId })).id)
-        await bus.runUntilIdle()
-        const selection = {
-          group: 'default',
-          ...(tenant !== undefined && { tenant }),
-          ...(state === 'byIds' ? { ids } : { state }),
-          ...more,
-        }
-        const listed = await bus.list(selection)
+  describeSeeds((seed) => {
+    it.each(Object.entries(actions))('%s changes what is listed, or names what it leaves out', (_, act) =>
+      fc.assert(
+        fc.property(messages, selections, async (all, { state, tenant, more }) => {
+          await using bus = await open(kind)
+          const ids: string[] = []
+          for (const { contract, fate, tenantId } of all)
+            ids.push((await bus.send(contract, fate, { tenantId })).id)
+          await bus.runUntilIdle()
+          const selection = {
+            group: 'default',
+            ...(tenant !== undefined && { tenant }),
+            ...(state === 'byIds' ? { ids } : { state }),
+            ...more,
+          }
+          const listed = await bus.list(selection)
 
-        const { count, omitted } = await act(bus, selection).catch((error: unknown) => {
-          if (!(error instanceof RefusedActionError)) throw error
-          // A refusal leaves out everything.
-          return { count: 0, omitted: [{ count: listed.length }] }
-        })
+          const { count, omitted } = await act(bus, selection).catch((error: unknown) => {
+            if (!(error instanceof RefusedActionError)) throw error
+            // A refusal leaves out everything.
+            return { count: 0, omitted: [{ count: listed.length }] }
+          })
 
-        const audited = (await bus.operations.auditTrail()).items
-        const changed = audited.flatMap((entry) => ('messageIds' in entry ? entry.messageIds : []))
-        const unchanged = omitted.reduce((sum, note) => sum + (note.count ?? 0), 0)
-        expect(listed).toEqual(expect.arrayContaining(changed))
-        expect([count, count + unchanged]).toEqual([changed.length, listed.length])
-      }),
-      { numRuns: runsOf(kind === 'memory' ? 400 : 15) },
-    ),
-  )
+          const audited = (await bus.operations.auditTrail()).items
+          const changed = audited.flatMap((entry) => ('messageIds' in entry ? entry.messageIds : []))
+          const unchanged = omitted.reduce((sum, note) => sum + (note.count ?? 0), 0)
+          expect(listed).toEqual(expect.arrayContaining(changed))
+          expect([count, count + unchanged]).toEqual([changed.length, listed.length])
+        }),
+        { numRuns: kind === 'memory' ? 80 : 3, seed },
+      ),
+    )
+  })
 
   it('finds the error of a step in its backoff, and changes such a workflow only on request', async () => {
     await using bus = await open(kind, { encryption })

@@ -11,7 +11,8 @@ import {
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
-import { fc, runsOf } from '../../../support/random/fast-check.ts'
+import { describeSeeds } from '../../../support/random/describe-seeds.ts'
+import { fc } from '../../../support/random/fast-check.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
 import { sentencesOf } from '../../../support/operations/notes.ts'
@@ -40,69 +41,73 @@ const programs = fc.array(
 )
 
 describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
-  it('runs the messages that its plan has counted, and sends each named follow-up once and no other', () =>
-    fc.assert(
-      fc.property(programs, fc.subarray([...names]), async (all, sends) => {
-        const [seen, ran] = [[] as string[], [] as number[]]
-        const textOf = (n: number, index: number, isFixed: boolean): string => [n, index, isFixed].join()
-        const workflow = defineWorkflow({
-          contract: task,
-          async handle(n, { step, run, rerunId }) {
-            for (const [index, { name, way, changes }] of all[n]?.calls.entries() ?? []) {
-              const [contract, key] = [followUps[name], [n, index].join()]
-              const text = textOf(n, index, changes && rerunId !== undefined)
-              if (way === 'child') await run(key, contract, text)
-              else
-                await step(key, async ({ send, sendBatch, schedule, attempt }) => {
-                  // A retry repeats these two by design.
-                  if (way === 'bus') return bus.send(contract, text)
-                  if (way === 'unique') return send(contract, text, { uniqueKey: key })
-                  if (way === 'timer') await schedule(contract, text, { key, afterMs: 1 })
-                  else if (way === 'batch') await sendBatch(contract, [{ message: text }])
-                  else await send(contract, text, way === 'keyed' ? { sendKey: key } : {})
-                  if (all[n]?.failsOnce === true && attempt === 1) throw new Error('busy')
-                  return undefined
-                })
-            }
-            await step('end', () => ran.push(n))
-          },
-        })
-        await using bus: Bus = await operatedBus(kind, { handlers: [workflow, ...recording(seen)] })
-        const receipts = await bus.sendBatch(
-          task,
-          all.map((_, message) => ({ message })),
-        )
-        await bus.advance(hour)
-        seen.length = ran.length = 0
-        const request = { ids: receipts.filter((_, n) => all[n]?.isSelected).map(({ id }) => id), sends }
-        const plan = await bus.reruns.preview(request)
-        await bus.rerun(request)
-        await bus.advance(hour)
+  describeSeeds((seed) => {
+    it('runs the messages that its plan has counted, and sends each named follow-up once and no other', () =>
+      fc.assert(
+        fc.property(programs, fc.subarray([...names]), async (all, sends) => {
+          const [seen, ran] = [[] as string[], [] as number[]]
+          const textOf = (n: number, index: number, isFixed: boolean): string => [n, index, isFixed].join()
+          const workflow = defineWorkflow({
+            contract: task,
+            async handle(n, { step, run, rerunId }) {
+              for (const [index, { name, way, changes }] of all[n]?.calls.entries() ?? []) {
+                const [contract, key] = [followUps[name], [n, index].join()]
+                const text = textOf(n, index, changes && rerunId !== undefined)
+                if (way === 'child') await run(key, contract, text)
+                else
+                  await step(key, async ({ send, sendBatch, schedule, attempt }) => {
+                    // A retry repeats these two by design.
+                    if (way === 'bus') return bus.send(contract, text)
+                    if (way === 'unique') return send(contract, text, { uniqueKey: key })
+                    if (way === 'timer') await schedule(contract, text, { key, afterMs: 1 })
+                    else if (way === 'batch') await sendBatch(contract, [{ message: text }])
+                    else await send(contract, text, way === 'keyed' ? { sendKey: key } : {})
+                    if (all[n]?.failsOnce === true && attempt === 1) throw new Error('busy')
+                    return undefined
+                  })
+              }
+              await step('end', () => ran.push(n))
+            },
+          })
+          await using bus: Bus = await operatedBus(kind, { handlers: [workflow, ...recording(seen)] })
+          const receipts = await bus.sendBatch(
+            task,
+            all.map((_, message) => ({ message })),
+          )
+          await bus.advance(hour)
+          seen.length = ran.length = 0
+          const request = { ids: receipts.filter((_, n) => all[n]?.isSelected).map(({ id }) => id), sends }
+          const plan = await bus.reruns.preview(request)
+          await bus.rerun(request)
+          await bus.advance(hour)
 
-        const selected = [...all.entries()].filter(([, { isSelected }]) => isSelected)
-        const calls = selected.flatMap(([n, one]) =>
-          one.calls.map((made, index) => ({ ...made, text: textOf(n, index, made.changes) })),
-        )
-        const tally = (some: typeof calls) =>
-          names
-            .map((name) => ({ name, count: some.filter((one) => one.name === name).length }))
-            .filter(({ count }) => count > 0)
-        expect(plan).toMatchObject({
-          count: selected.length,
-          sent: tally(calls.filter(({ way }) => way !== 'bus')),
-        })
-        expect(ran.sort()).toEqual(selected.map(([n]) => n))
-        expect(seen.sort()).toEqual(calls.filter(({ name }) => sends.includes(name)).map(({ text }) => text))
-        expect(
-          sentencesOf(await bus.reruns.preview(request)).filter((note) => note.includes('has withheld')),
-        ).toEqual(
-          tally(calls.filter(({ name }) => !sends.includes(name))).map(
-            ({ name, count }) => `An earlier rerun has withheld ${String(count)} of ${name}.`,
-          ),
-        )
-      }),
-      { numRuns: runsOf(kind === 'memory' ? 300 : 30) },
-    ))
+          const selected = [...all.entries()].filter(([, { isSelected }]) => isSelected)
+          const calls = selected.flatMap(([n, one]) =>
+            one.calls.map((made, index) => ({ ...made, text: textOf(n, index, made.changes) })),
+          )
+          const tally = (some: typeof calls) =>
+            names
+              .map((name) => ({ name, count: some.filter((one) => one.name === name).length }))
+              .filter(({ count }) => count > 0)
+          expect(plan).toMatchObject({
+            count: selected.length,
+            sent: tally(calls.filter(({ way }) => way !== 'bus')),
+          })
+          expect(ran.sort()).toEqual(selected.map(([n]) => n))
+          expect(seen.sort()).toEqual(
+            calls.filter(({ name }) => sends.includes(name)).map(({ text }) => text),
+          )
+          expect(
+            sentencesOf(await bus.reruns.preview(request)).filter((note) => note.includes('has withheld')),
+          ).toEqual(
+            tally(calls.filter(({ name }) => !sends.includes(name))).map(
+              ({ name, count }) => `An earlier rerun has withheld ${String(count)} of ${name}.`,
+            ),
+          )
+        }),
+        { numRuns: kind === 'memory' ? 60 : 6, seed },
+      ))
+  })
 
   it('returns the former id of a withheld send, and withholds signals and the cancel of a timer', async () => {
     const [seen, ids, answers] = [[] as string[], [] as string[], [] as string[]]

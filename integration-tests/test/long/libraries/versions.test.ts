@@ -8,7 +8,7 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 await describeWithServices('a transaction of another version,', ['postgres'], ({ postgres }) => {
   for (const library of otherVersions) {
     describeLibrary(library, postgres)
-    describeLateWrites(library, postgres, 'all')
+    describeLateWrites(library, postgres)
     describe(`orders with ${library.name}`, () => {
       testOrdersOnPostgres(library, postgres, { isTracked: true })
     })

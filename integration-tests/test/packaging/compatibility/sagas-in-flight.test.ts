@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import {
   checkOutRelease,
   previousRelease,
-  releases,
+  releasesFrom,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { postgres } from '../../../support/services/index.ts'
@@ -67,9 +67,11 @@ if (begins) {
 await bus.stop()
 `
 
-const upgrades = Object.entries(releases)
-  .slice(4)
-  .map(([name, commit]) => ({ title: `an upgrade from the ${name}`, commit, isRollback: false }))
+const upgrades = releasesFrom('fifth').map(({ name, commit }) => ({
+  title: `an upgrade from the ${name}`,
+  commit,
+  isRollback: false,
+}))
 
 it.each([...upgrades, { title: 'a rollback to the previous', commit: previousRelease, isRollback: true }])(
   'sagas in flight finish after $title release',

@@ -3,21 +3,25 @@ import { expect, test } from '@jest/globals'
 import {
   checkOutRelease,
   previousRelease,
-  releases,
+  releasesFrom,
+  type releases,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
-const casesOf = (storage: keyof typeof servers, skipped: number) => [
-  ...Object.entries(releases)
-    .slice(skipped)
-    .map(([name, commit]) => ({ title: `an upgrade from the ${name}`, commit, storage, isRollback: false })),
+const casesOf = (storage: keyof typeof servers, first: keyof typeof releases) => [
+  ...releasesFrom(first).map(({ name, commit }) => ({
+    title: `an upgrade from the ${name}`,
+    commit,
+    storage,
+    isRollback: false,
+  })),
   { title: 'a rollback to the previous', commit: previousRelease, storage, isRollback: true },
 ]
 // The fourth release is the first with all of these features, and the tenth is the first with MySQL.
-const cases = [...casesOf('postgres', 3), ...casesOf('mysql', 9)]
+const cases = [...casesOf('postgres', 'fourth'), ...casesOf('mysql', 'tenth')]
 
 /** Runs a program of `fixtures/released-programs` on one release, then on the other, and returns what it printed last. */
 async function handOver(
@@ -58,7 +62,7 @@ test.each(cases)(
   150_000,
 )
 
-test.each([...casesOf('postgres', 10), ...casesOf('mysql', 10)])(
+test.each([...casesOf('postgres', 'eleventh'), ...casesOf('mysql', 'eleventh')])(
   'jobs sent by hand, repaired workflows and leases on write continue after $title release on $storage',
   async (change) => {
     expect(await handOver('eleventh-service.ts', change)).toMatchObject({

@@ -8,10 +8,10 @@ import {
 } from '@litebus/conformance'
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
+import { testedVersion } from '../../../../integration-tests/support/services/postgres/postgres-binaries.ts'
 import { postgresDatabases } from '../../../../integration-tests/support/services/postgres/postgres-databases.ts'
 import type { RunningService } from '../../../../integration-tests/support/services/service-definition.ts'
 import {
-  databaseUrl,
   freshSchema,
   migratedSchema,
   ownDatabase,
@@ -58,16 +58,13 @@ async function versionOf(url: string): Promise<number> {
   return rows[0]?.version ?? 0
 }
 
-const installed = 18
-
-// The long mode runs the suite on every supported version, besides that of the server of the tests.
-if (isLong) {
-  const current = await versionOf(databaseUrl())
-  for (const version of ([15, 16, 17, installed] as const).filter((one) => one !== current)) {
+// The other tests leave out the versions between the oldest and the installed one.
+if (isLong && testedVersion === 18) {
+  for (const version of [16, 17] as const) {
     await describeWithServices(`on PostgreSQL ${String(version)}`, ['startPostgresNode'], (services) => {
       let server: RunningService
       beforeAll(async () => {
-        const node = await services.startPostgresNode(version === installed ? {} : { version })
+        const node = await services.startPostgresNode({ version })
         server = postgresDatabases(node.url, async () => node[Symbol.asyncDispose]())
       }, 300_000)
       afterAll(async () => {

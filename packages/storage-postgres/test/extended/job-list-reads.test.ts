@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { runsOf } from '../../../../integration-tests/support/random/fast-check.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 
@@ -13,7 +12,7 @@ it('the first page of a small tenant reads fewer than 1,000 rows of a long histo
   await pool.query(
     `insert into "${schema}".inbox_message (seq, created_at, contract_version, id, tenant, contract_name)
     select n, now(), 1, lpad(n::text, 32, '0')::uuid, case when n <= 80 then 'small' else 'large' end, 'webhook'
-    from generate_series(1, ${String(runsOf(1_000_000))}) n;
+    from generate_series(1, ${process.env['LITEBUS_LONG'] === '1' ? '1000000' : '200000'}) n;
     insert into "${schema}".inbox_done (seq, ended_at) select seq, created_at from "${schema}".inbox_message;
     analyze`,
   )

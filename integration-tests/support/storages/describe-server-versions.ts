@@ -14,6 +14,7 @@ import { queryMysql } from '../services/mysql/query-mysql.ts'
 import { startMysqlNode, type MysqlFlavour } from '../services/mysql/start-mysql-node.ts'
 import { testedServers } from '../services/mysql/tested-servers.ts'
 import type { RunningService } from '../services/service-definition.ts'
+import { spread } from '../spread.ts'
 
 const checkout = defineJob<{ order: number }>({ name: 'checkout', version: 1 })
 const paid = defineContract<{ cents: number }>({ name: 'paid', version: 1 })
@@ -52,30 +53,49 @@ async function openShop(connection: string, logger: ReturnType<typeof recordingL
   return { bus, [Symbol.asyncDispose]: () => owned.disposeAsync() }
 }
 
-export function describeServerVersion(name: keyof typeof testedServers): void {
-  describe(name, () => {
-    const [flavour, version] = name.split(' ')
-    let server: RunningService
-    let count = 0
-    const open = (prefix?: string) => server.openSpace(`test_${String((count += 1))}`, prefix)
-    beforeAll(async () => {
-      const prefix = await testedServers[name]()
-      const node = await startMysqlNode({
-        flavour: flavour as MysqlFlavour,
-        prefix,
-        settings: { max_connections: '500' },
-      })
-      server = mysqlDatabases(node.url, async () => node[Symbol.asyncDispose]())
-    }, 900_000)
-    afterAll(async () => server[Symbol.asyncDispose]())
+type ServerName = keyof typeof testedServers
 
+/** Every version runs the shop. A case of the conformance kit runs on one of them, or on `withLeaseOnWrite` with that option. */
+export function describeServerVersions(flavour: MysqlFlavour, withLeaseOnWrite?: ServerName): void {
+  const names = (Object.keys(testedServers) as ServerName[]).filter((name) => name.startsWith(flavour))
+  const servers = new Map<ServerName, RunningService>()
+  const running = new AsyncDisposableStack()
+  let count = 0
+  beforeAll(async () => {
+    for (const name of names) {
+      const prefix = await testedServers[name]()
+      const node = running.use(
+        await startMysqlNode({ flavour, prefix, settings: { max_connections: '500' } }),
+      )
+      servers.set(name, running.use(mysqlDatabases(node.url, () => Promise.resolve())))
+    }
+  }, 900_000)
+  afterAll(() => running.disposeAsync())
+  const open = (name: ServerName, prefix?: string) =>
+    (servers.get(name) as RunningService).openSpace(`test_${String((count += 1))}`, prefix)
+
+  describe('the conformance kit', () => {
+    const variants = names.map((server) => ({ name: server as string, server, leaseOnWrite: false }))
+    if (withLeaseOnWrite !== undefined)
+      variants.push({
+        name: `${withLeaseOnWrite} with leaseOnWrite`,
+        server: withLeaseOnWrite,
+        leaseOnWrite: true,
+      })
+    describe.each(spread(variants))('on $name', ({ server, leaseOnWrite }) => {
+      registerKit({ migratedDatabase: (prefix = 'litebus_') => open(server, prefix) }, { leaseOnWrite })
+    })
+  })
+
+  describe.each(names)('%s', (name) => {
     it('is the version that runs', async () => {
-      const [row] = await queryMysql(server.url, 'SELECT VERSION() AS version')
-      expect(String(row?.version).split('.').slice(0, 2).join('.')).toBe(version)
+      await using database = await open(name)
+      const [row] = await queryMysql(database.url, 'SELECT VERSION() AS version')
+      expect(String(row?.version).split('.').slice(0, 2).join('.')).toBe(name.split(' ')[1])
     })
 
     it('runs a shop with two instances', async () => {
-      await using database = await open()
+      await using database = await open(name)
       const { url } = database
       await queryMysql(
         url,
@@ -109,10 +129,6 @@ export function describeServerVersion(name: keyof typeof testedServers): void {
         credentials: { application: ['another'] },
       })
       expect((await operations.doctor()).filter(({ severity }) => severity === 'error')).toEqual([])
-    })
-
-    describe('with the conformance kit', () => {
-      registerKit({ migratedDatabase: (prefix = 'litebus_') => open(prefix) })
     })
   })
 }

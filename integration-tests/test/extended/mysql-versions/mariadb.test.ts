@@ -1,0 +1,3 @@
+import { describeServerVersions } from '../../../support/storages/describe-server-versions.ts'
+
+describeServerVersions('MariaDB')

@@ -1,3 +1,0 @@
-import { describeServerVersion } from '../../../support/storages/describe-server-version.ts'
-
-describeServerVersion('MySQL 8.0')

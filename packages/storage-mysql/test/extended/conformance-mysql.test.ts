@@ -1,6 +1,0 @@
-import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
-import { registerKit } from '../register-kit.ts'
-
-await describeWithServices('the conformance kit on MySQL', ['mysql'], ({ mysql }) => {
-  registerKit(mysql)
-})
