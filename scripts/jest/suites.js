@@ -41,7 +41,9 @@ const suites = {
   release: () => ({
     hasTools: true,
     seed: JSON.parse(read('package.json')).version,
-    includes: (file) => !isIn(lists.onlyInFull, file),
+    includes: (file) =>
+      ['unit', 'integration'].includes(tierOf(file)) ||
+      isIn([...lists.gate, ...lists.withAllValues, ...lists.release], file),
     hasAllValues: (file) => isIn(lists.withAllValues, file),
   }),
   full: () => ({ hasTools: true, hasAllValues: () => true }),
