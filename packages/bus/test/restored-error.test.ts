@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { restoreError } from '../src/features/restored-error.ts'
+import { restoreError } from '../src/errors/restored-error.ts'
 
 it('reads an error that release 2.0 has stored as it is', () => {
   class Declined extends Error {}

@@ -9,7 +9,7 @@ import type {
 import type { StepAttempts, StepHost } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import type { Call, StepOutcome } from '../engine/call.ts'
-import type { KnownErrors } from '../../error-classes.ts'
+import type { KnownErrors } from '../../../errors/error-classes.ts'
 import type { LocalJobs } from '../../local-jobs.ts'
 import type { RunEnd } from '../engine/run-end.ts'
 import type { WorkflowRun } from '../engine/run.ts'

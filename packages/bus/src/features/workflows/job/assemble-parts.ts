@@ -16,7 +16,7 @@ import {
   type StepAttempts,
   type StepHost,
 } from '@litebus/core/internal'
-import { knownErrorsOf } from '../../error-classes.ts'
+import { knownErrorsOf } from '../../../errors/error-classes.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import type { RunStore } from '../../../plan/storage.ts'
 import { inStep } from '../../../send/step-sends.ts'

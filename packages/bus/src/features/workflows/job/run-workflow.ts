@@ -12,7 +12,7 @@ import {
 } from '@litebus/core'
 import { errorType, defaultGroup, executionOf, onCancelRemedy, withGenerated } from '@litebus/core/internal'
 import { cipherOf, workflowTerms } from '@litebus/processing/internal'
-import { restoreFaults } from '../../error-classes.ts'
+import { restoreFaults } from '../../../errors/error-classes.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { encodeProgress, refuseOutput } from '../../job-values.ts'
 import { cancellationRuleOf, createCancellations, unchosenCancellationCode } from '../calls/cancellations.ts'
