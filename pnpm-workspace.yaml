@@ -41,5 +41,7 @@ publicHoistPattern:
 permissions:
   '@prisma/orm-postgres':
     skills: false
+  ai:
+    skills: false
   arktype:
     skills: false

@@ -28,6 +28,20 @@ describe.each<RetryProfile>([
     expect(logged.some(({ message }) => message.includes('waiting out an outage'))).toBe(true)
   })
 
+  it('waits as long as a thrown answer asks', async () => {
+    const { clock, consumer, order, seen } = bench()
+    const cause = new Response(null, { status: 429, headers: { 'retry-after': '20' } })
+    await using subject = consumer(() => Promise.reject(new Error('failed', { cause })), {
+      retry: { ...profile, ...dead },
+    })
+    order('a')
+    await subject.start()
+    await clock.advance(19_000)
+    expect(seen).toHaveLength(1)
+    await clock.advance(2000)
+    expect(seen).toHaveLength(2)
+  })
+
   it.each([
     [503, {}, 30],
     [500, {}, 10],

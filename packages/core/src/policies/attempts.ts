@@ -29,13 +29,19 @@ export function hasSlowAttempt(attempt: number, failure: Pick<Failure, 'category
   return isOutage(failure) && attempt >= defaultAttempts.usual && attempt < defaultAttempts.inOutage
 }
 
-/** The delay before the slow attempt that follows `attempt`. A backoff that sets any delay applies to these attempts too. */
+/**
+ * The delay before the slow attempt that follows `attempt`. A backoff that states its longest delay applies to these attempts too.
+ * Any other can only lengthen them, since a first delay says nothing about how long an outage may last.
+ */
 export function slowDelayMs(attempt: number, backoff: BackoffOptions, random: () => number): number {
   const { kind, initialDelayMs, multiplier, maxDelayMs, jitter } = backoff
-  if ((kind ?? initialDelayMs ?? multiplier ?? maxDelayMs) !== undefined)
+  if (kind === 'fixed' || multiplier === 1 || maxDelayMs !== undefined)
     return backoffDelayMs(attempt, backoff, random)
   const delayMs = firstSlowDelayMs * slowGrowth ** (attempt - defaultAttempts.usual)
-  return jitter === 'none' ? delayMs : delayMs * (1 - slowJitter * random())
+  return Math.max(
+    jitter === 'none' ? delayMs : delayMs * (1 - slowJitter * random()),
+    initialDelayMs === undefined ? 0 : backoffDelayMs(attempt, backoff, random),
+  )
 }
 
 /** Refuses the option `timeoutBudget`, which only a relay has, and says what to write instead. */

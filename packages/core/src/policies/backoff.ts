@@ -38,6 +38,13 @@ export const backoffDefaults = defaultsOf(backoffShape) as Required<BackoffOptio
 /** The default of `maxDelayMs` leaves any initial delay room to double four times. */
 const leastGrowth = 16
 
+/** The longest delay that a backoff allows, in milliseconds. */
+export function longestDelayMs(options: BackoffOptions): number {
+  const { kind, multiplier, initialDelayMs = backoffDefaults.initialDelayMs } = options
+  const { maxDelayMs = Math.max(backoffDefaults.maxDelayMs, leastGrowth * initialDelayMs) } = options
+  return kind === 'fixed' || multiplier === 1 ? Math.min(initialDelayMs, maxDelayMs) : maxDelayMs
+}
+
 /**
  * Delay in milliseconds after the failed `attempt` (1-based): `min(maxDelay, initialDelay × multiplier^(attempt−1))`,
  * then jitter. Always finite, at least 0, and short enough for a timer.
@@ -46,11 +53,11 @@ const leastGrowth = 16
  */
 export function backoffDelayMs(attempt: number, options: BackoffOptions, random: () => number): number {
   const { kind, initialDelayMs, multiplier } = { ...backoffDefaults, ...definedOptions(options) }
-  const { jitter, maxDelayMs = Math.max(backoffDefaults.maxDelayMs, leastGrowth * initialDelayMs) } = options
+  const { jitter } = options
   const factor = kind === 'fixed' ? 1 : multiplier ** Math.max(0, attempt - 1)
   // 0 × Infinity is NaN, and a timer of NaN fires at once: an initial delay of 0 stays 0 however large the factor.
   const grown = initialDelayMs === 0 ? 0 : initialDelayMs * factor
-  const delay = clampTimerMs(Math.min(maxDelayMs, grown))
+  const delay = clampTimerMs(Math.min(longestDelayMs(options), grown))
   if (jitter === 'none') return delay
   const keepsInitial = jitter === undefined && (kind === 'fixed' || options.initialDelayMs !== undefined)
   const least =

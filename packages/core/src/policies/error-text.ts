@@ -1,5 +1,5 @@
 import { isLiteBusError } from '../api/errors/litebus-error.ts'
-import { ownCode } from './network-errors.ts'
+import { ownCode } from './error-codes.ts'
 import { isAggregate, unwrapException } from './unwrap-exception.ts'
 
 /** Longest text of an error that is kept, in bytes of UTF-8. */

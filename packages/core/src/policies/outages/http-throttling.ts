@@ -1,4 +1,5 @@
 /* Recognizes the answers with which AWS, GitHub and Google throttle a caller. They often use a status other than 429. */
+import { headerOf } from './client-error.ts'
 
 /** The names that the AWS SDK itself retries as throttling (`THROTTLING_ERROR_CODES` of Smithy). Most come with the status 400. */
 const awsNames: ReadonlySet<unknown> = new Set([
@@ -28,8 +29,7 @@ interface GoogleError {
 interface Answer {
   readonly status?: unknown
   readonly statusCode?: unknown
-  /** A `Headers` object, or a record with names in lower case. */
-  readonly headers?: Readonly<Record<string, unknown>> | null
+  readonly headers?: unknown
   /** The parsed body, in axios and Octokit. */
   readonly data?: { readonly message?: unknown; readonly error?: GoogleError | null } | null
   /** The text of the body, in got. */
@@ -63,9 +63,7 @@ function isAwsThrottling({ name, $metadata, $retryable }: Refusal): boolean {
  */
 function isGitHubThrottling({ status, statusCode, headers, data, body }: Answer): boolean {
   if ((status ?? statusCode) !== 403) return false
-  const header = (name: string): unknown =>
-    (typeof headers?.['get'] === 'function' ? (headers as unknown as Headers).get(name) : headers?.[name]) ??
-    undefined
+  const header = (name: string): unknown => headerOf(headers, name)
   const message = data?.message ?? body
   return (
     header('x-ratelimit-remaining') === '0' ||
