@@ -50,7 +50,7 @@ const log: Decide = (error) =>
   ].length
 const refusalOf = (member: string) => ({
   answers: [],
-  letter: { code: 'PAYLOAD_INVALID', error: expect.stringContaining(`${member} of the step "charge"`) },
+  letter: { code: 'PAYLOAD_INVALID', error: expect.stringContaining(member) },
 })
 
 describe('the error of a real client', () => {
@@ -193,18 +193,28 @@ describe('an omitted member', () => {
 
   it.each<[string, object, Decide]>([
     ['error.config', { config: { url: '/' } }, (error) => error.config?.url],
-    ['error.response.headers', { response: { status: 429, headers: {} } }, (error) => error.response.headers],
-    ['error.response.body', { response: new Response('no') }, (error) => error.response.body],
-    ['error.item', { item: new Item() }, (error) => error.item],
+    [
+      'error.response.headers',
+      { response: { status: 429, headers: {} } },
+      (error) => error.response.headers.date,
+    ],
+    ['error.response.body', { response: new Response('no') }, (error) => error.response.body.locked],
+    ['error.item', { item: new Item() }, (error) => error.item.path],
     ['error.errors.0.path', { errors: [new Item()] }, (error) => error.errors[0].path],
     [
       'error.errors.length',
-      { errors: Array.from({ length: 1e5 }, () => 'bad') },
+      { errors: Array.from({ length: 2e5 }, () => 'bad') },
       (error) => error.errors.length,
     ],
-    ['error.body', { body: 'x'.repeat(1e6) }, (error) => error.body],
-    ['error.data.self', { data: circular }, (error) => error.data.self],
-    ['.next', { deep }, (error) => bottomOf(error.deep)],
+    ['error.body', { body: 'x'.repeat(5e6) }, (error) => error.body],
+    ['error.page', { page: '€'.repeat(2e6) }, (error) => error.page],
+    [
+      'error.details.key',
+      { details: Object.defineProperty({}, 'key', { value: 'k' }) },
+      (error) => error.details.key,
+    ],
+    ['error.data.self', { data: circular }, (error) => error.data.self.self],
+    ['error.deep.next', { deep }, (error) => bottomOf(error.deep)],
   ])('does not disturb a logger, but ends a job that reads it: %s', async (member, fields, read) => {
     const { stored, ...logged } = await run(
       failing({ ...fields, reason: 'kept' }),
@@ -221,6 +231,31 @@ describe('an omitted member', () => {
     }
     const { letter } = await run(failing(fields), swallowing)
     expect(letter).toMatchObject(refusalOf(member).letter)
+  })
+
+  it('is what large errors get once they have used the room of one value', async () => {
+    await using service = await open(storageKind, async ({ step }) => {
+      const kept: boolean[] = []
+      for (const name of 'abcdef')
+        await step(name, failing({ page: 'x'.repeat(3e6) }), { maxAttempts: 1 }).catch((error: unknown) =>
+          kept.push(Object.keys(error as Error).includes('page')),
+        )
+      return [kept, (await step('value', () => 'x'.repeat(3e6))).length]
+    })
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect(await job.status()).toEqual(succeeded([[true, false, false, false, false, false], 3e6]))
+  })
+
+  it('can be returned by a step, and is still not readable then', async () => {
+    await using service = await open(storageKind, async ({ step }) => {
+      const error: any = await step('a', failing({ 'the/data': { auth: {} } })).catch((one: unknown) => one)
+      const auth: any = await step('b', () => error['the/data'].auth)
+      return auth.key
+    })
+    await service.start()
+    await service.bus.advance(hour)
+    expect(await service.bus.deadLetters()).toMatchObject([refusalOf('error.the_data.auth').letter])
   })
 
   it('stays omitted if a later step throws the copy again', async () => {
@@ -300,8 +335,8 @@ describe('a named error', () => {
   it.each<[Decide, object]>([
     [(error) => log(error) && isStepError(error, 'paid'), succeeded(true)],
     [
-      (error) => error.response?.data,
-      { state: 'failed', failure: { text: expect.stringContaining('error.response of the child') } },
+      (error) => error.response?.data.code,
+      { state: 'failed', failure: { text: expect.stringContaining('error.response.data') } },
     ],
   ])('of a child reaches its parent by its key, but without its data (%#)', async (decide, status) => {
     await using bus = await createTestBus({

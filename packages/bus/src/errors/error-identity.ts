@@ -1,13 +1,14 @@
 /*
  * A parent's `run` throws what its child has thrown, so that `instanceof` and `isStepError` answer as they do for a step. The
- * child's dead letter therefore keeps the error's identity: the names of its classes and members, its code and its status, and those
- * of its causes. These come from source code. Texts and other values can hold personal data, and are omitted.
+ * child's dead letter therefore keeps the error's identity: the names of its classes and members, its code, its status, the marks
+ * by which its library recognizes it, and those of its causes. These come from source code. Texts and other values can hold personal data, and are omitted.
  */
 import type { ErrorClass, HandlerContext } from '@litebus/core'
-import { executionOf, matchingKeys } from '@litebus/core/internal'
+import { executionOf, matchingKeys, storedOf } from '@litebus/core/internal'
 import { classNamesOf } from './error-classes.ts'
-import { memberNamesOf, peek, statusOf } from './error-members.ts'
-import { classNamesKey, errorLimits, matchedKeysKey, type Marked, type StoredError } from './stored-error.ts'
+import { classNamesKey, errorLimits, matchedKeysKey, type Marked, type StoredError } from './error-format.ts'
+import { brandsOf, isObject, memberNamesOf, peek, statusOf } from './error-members.ts'
+import { Places } from './error-places.ts'
 
 interface Identity extends StoredError {
   readonly classNames: readonly string[]
@@ -35,21 +36,45 @@ function identityOf(
   matched: readonly string[],
   causesLeft: number = errorLimits.causes,
 ): Identity {
-  const error: Marked = typeof thrown === 'object' && thrown !== null ? thrown : {}
+  const error: Marked = isObject(thrown) && storedOf(thrown) === undefined ? thrown : {}
   const cause = peek(error, 'cause') ?? peek(error, 'original')
-  const isData = (value: unknown): boolean => value !== undefined && typeof value !== 'function'
-  const names = memberNamesOf(error)
-    .filter(
-      (name) => /^[a-z_$][\w$]{0,40}$/iu.test(name) && !keptNames.has(name) && isData(peek(error, name)),
-    )
+  const members = memberNamesOf(error)
+    .filter((name) => isIdentifier(name) && !keptNames.has(name))
+    .map((name) => [name, peek(error, name)] as const)
+    .filter(([, value]) => value !== undefined && typeof value !== 'function')
     .slice(0, maxNames)
+  const marks = members.filter(([name, value]) => value === true && /^is[A-Z]\w*Error$/u.test(name))
+  const places = new Places()
+  // A stored member takes precedence over its entry here.
+  places.omit([], members)
+  const response = responseOf(error, places)
   return {
-    classNames: error[classNamesKey] ?? classNamesOf(thrown),
+    ...Object.fromEntries(marks),
+    ...(response && { response }),
+    classNames: error[classNamesKey] ?? classNamesOf(error),
     code: tokenOf(peek(error, 'code')),
     status: tokenOf(statusOf(error)),
     cause: cause != null && causesLeft > 0 ? identityOf(cause, [], causesLeft - 1) : undefined,
-    $copy: { omitted: [[[], names]], keys: [...new Set([...matched, ...(error[matchedKeysKey] ?? [])])] },
+    $copy: {
+      ...places.toJSON(),
+      brands: brandsOf(error),
+      keys: [...new Set([...matched, ...(error[matchedKeysKey] ?? [])])],
+    },
   }
+}
+
+function isIdentifier(name: string): boolean {
+  return /^[a-z_$][\w$]{0,40}$/iu.test(name)
+}
+
+/** The `response` of an error keeps its status. */
+function responseOf(error: object, places: Places): object | undefined {
+  const response = peek(error, 'response')
+  if (!isObject(response) || storedOf(response) !== undefined) return undefined
+  const kept = ['status', 'statusCode'].filter((name) => Number.isInteger(peek(response, name)))
+  if (kept.length === 0) return undefined
+  places.omitOthers(['response'], response, memberNamesOf(response, true).filter(isIdentifier), kept)
+  return Object.fromEntries(kept.map((name) => [name, peek(response, name)]))
 }
 
 function tokenOf(value: unknown): string | number | undefined {

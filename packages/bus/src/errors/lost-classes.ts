@@ -10,7 +10,7 @@
 import type { ErrorClass } from '@litebus/core'
 import { processWide } from '@litebus/core/adapter'
 import { findClass, type KnownErrors } from './error-classes.ts'
-import { classNamesKey, type Marked } from './stored-error.ts'
+import { classNamesKey, type Marked } from './error-format.ts'
 
 type OnTest = (className: string) => void
 

@@ -1,9 +1,9 @@
 /* Makes the copy of an error from what `stored-error.ts` has stored. */
 import type { ErrorClass } from '@litebus/core'
-import { omitMember, reviveValue } from '@litebus/core/internal'
+import { createStandIn, omitMember, reviveValue } from '@litebus/core/internal'
 import { findClass } from './error-classes.ts'
+import { classNamesKey, matchedKeysKey, type Path, type StoredError } from './error-format.ts'
 import { isObject, isPlain } from './error-members.ts'
-import { classNamesKey, matchedKeysKey, type Path, type StoredError } from './stored-error.ts'
 
 type Fields = Record<string | number, unknown>
 
@@ -19,7 +19,16 @@ interface Restoring {
 /** Builds a new copy, and leaves `stored` as it is. */
 export function restoreError(stored: StoredError, restoring: Restoring): Error {
   const { classNames = [], $copy = {}, cause, ...json } = stored
-  const { types, omitted = [], errors = [], keys = [] } = $copy
+  const {
+    types,
+    omitted = [],
+    objects = [],
+    lists = [],
+    hidden = [],
+    brands = [],
+    errors = [],
+    keys = [],
+  } = $copy
   const data = reviveValue(JSON.parse(JSON.stringify(json)), types) as Fields
   for (const path of errors) {
     const [holder, name = ''] = [at(data, path.slice(0, -1)), path.at(-1)]
@@ -30,7 +39,10 @@ export function restoreError(stored: StoredError, restoring: Restoring): Error {
       typeof cause === 'object' && cause !== null ? restoreError(cause as StoredError, restoring) : cause
   const { prototype } = findClass(classNames, restoring.classes) ?? Error
   const copy = Object.setPrototypeOf(new Error(), prototype) as Error & Fields
-  for (const [name, value] of Object.entries(data)) define(copy, name, value)
+  for (const [name, value] of Object.entries(data)) define(copy, name, value, !hidden.includes(name))
+  for (const key of brands) define(copy, Symbol.for(key), true, false)
+  for (const path of objects) addStandIn(copy, path, {})
+  for (const path of lists) addStandIn(copy, path, [])
   for (const [path, names] of omitted)
     for (const name of names.filter((one) => !Object.hasOwn(at(copy, path), one)))
       omitMember(at(copy, path), name, restoring.refusalOf(['error', ...path, name].join('.')))
@@ -46,6 +58,19 @@ export function restoreError(stored: StoredError, restoring: Restoring): Error {
   return copy
 }
 
+/** A workflow can test that an omitted object exists, and can log it. It stays hidden, since loggers examine what an error shows. */
+function addStandIn(copy: Fields, path: Path, content: object): void {
+  const [holder, member = ''] = [at(copy, path.slice(0, -1)), path.at(-1)]
+  // A step can return the stand-in, and its name then has to be valid in a type note.
+  const shown = ['error', ...path]
+    .join('.')
+    .replaceAll(/[^\w$.]/gu, '_')
+    .slice(0, 50)
+  const name = `${shown}, which only a function in errors or finalErrors can read`
+  if (!Object.hasOwn(holder, member))
+    define(holder, member, createStandIn({ kind: 'lost', name, content }), false)
+}
+
 /** Copies plain data without its omitted members, which are not enumerable. */
 function withoutOmitted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutOmitted)
@@ -58,6 +83,6 @@ function at(root: Fields, path: Path): Fields {
 }
 
 /** An assignment would fail if the class has a getter of this name, or if its prototype is frozen. */
-function define(holder: object, name: string | number, value: unknown): void {
-  Object.defineProperty(holder, name, { value, configurable: true, enumerable: true, writable: true })
+function define(holder: object, name: PropertyKey, value: unknown, enumerable = true): void {
+  Object.defineProperty(holder, name, { value, configurable: true, enumerable, writable: true })
 }

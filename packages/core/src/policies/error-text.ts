@@ -1,5 +1,6 @@
 import { isLiteBusError } from '../api/errors/litebus-error.ts'
 import { ownCode } from './error-codes.ts'
+import { sqlValueRemover } from './sql-values.ts'
 import { isAggregate, unwrapException } from './unwrap-exception.ts'
 
 /** Longest text of an error that is kept, in bytes of UTF-8. */
@@ -29,7 +30,7 @@ const reasonFields = [
 
 /**
  * The text of any thrown value and its causes, for operators: at most 1 KB, truncated at a character boundary, with the
- * message's payload removed. Undefined if there is no text. Never throws.
+ * message's payload and the values of a failed statement removed. Undefined if there is no text. Never throws.
  */
 export function errorText(error: unknown, payload = ''): string | undefined {
   const [first, ...causes] = chainOf(error, payload)
@@ -62,7 +63,7 @@ function chainOf(error: unknown, payload: string): readonly string[] {
 }
 
 function ownText(error: unknown, payload: string): string {
-  const text = reasonOf(error)
+  const text = sqlValueRemover(error)(reasonOf(error))
   const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
   // Databases reject lone surrogates and NUL.
   return cut(withoutQuotedJson(bare), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')

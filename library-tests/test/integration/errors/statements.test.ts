@@ -1,0 +1,54 @@
+/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return -- the errors have no common type */
+/* An insert with a new token fails on PostgreSQL. */
+import { afterAll, describe, it } from '@jest/globals'
+import pg from 'pg'
+import { postgres } from '../../../../integration-tests/support/services/index.ts'
+import { expectNoSecret, expectSameAnswer, logOf, type Catch } from '../../../support/caught-error.ts'
+import { errorOf } from '../../../support/local-servers.ts'
+import { postgresClients } from '../../../support/sql-clients.ts'
+
+const secret = ['TOP', 'SECRET'].join('')
+const database = await (await postgres()).createDatabase()
+afterAll(() => database[Symbol.asyncDispose]())
+const pool = new pg.Pool({ connectionString: database.url })
+await pool.query(`create table accounts (email text primary key check (email <> ''), token text)`)
+await pool.query(`insert into accounts values ('ann', '')`)
+await pool.end()
+
+const logs = (part: unknown) => typeof logOf(part)
+const catches: Readonly<Record<string, Catch>> = {
+  pg: (error) => [error.code, error.constraint, error.detail],
+  'postgres.js': (error) => [error.code, error.constraint_name, error.query, logs(error.parameters)],
+  Knex: (error) => [error.code, error.constraint, error.message],
+  Sequelize: (error) => [
+    error.errors[0].path,
+    error.fields,
+    error.parent.code,
+    logs(error.parent.parameters),
+  ],
+  Drizzle: (error) => [error.cause.code, error.query, logs(error.params)],
+  TypeORM: (error) => [error.driverError.code, error.detail, error.query, logs(error.parameters)],
+  MikroORM: (error) => [error.name, error.code, error.constraint],
+  Prisma: (error) => [error.code, error.meta.driverAdapterError.cause.kind],
+}
+
+describe.each(Object.entries(postgresClients))('%s', (name, insert) => {
+  const failureWith = (email: string) => errorOf(() => insert(database.url, email, secret))
+
+  it.each([
+    ['a duplicate key', 'ann'],
+    ['a violated check', ''],
+  ])('leaves no parameter after %s, in a step or in a dead letter', async (_, email) => {
+    const error = await failureWith(email)
+    await expectNoSecret(error, secret)
+    await expectNoSecret(error, secret, 'child')
+  })
+
+  it('lets a catch decide as on the original', async () => {
+    await expectSameAnswer(await failureWith('ann'), (error) => catches[name]?.(error))
+  })
+
+  it('shows a logger the statement only if the original does', async () => {
+    await expectSameAnswer(await failureWith('ann'), (error) => logOf(error).includes('insert into'))
+  })
+})
