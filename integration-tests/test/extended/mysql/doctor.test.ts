@@ -220,6 +220,21 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       )
     })
 
+    test.each([
+      ['accepts the next schema version if it serves this release', 1, 2, 0],
+      ['refuses the next schema version if it does not', 1, 1, 1],
+      ['refuses a schema that is two versions ahead', 2, 2, 1],
+    ])('%s', async (_, ahead, completion, errors) => {
+      await queryMysql(
+        url,
+        `INSERT INTO litebus_migration SELECT MAX(version) + ${String(ahead)}, 1, ${String(completion)} FROM litebus_migration`,
+      )
+      const findings = await doctor(url).finally(() =>
+        queryMysql(url, 'DELETE FROM litebus_migration ORDER BY version DESC LIMIT 1'),
+      )
+      expect(findings.filter(({ problem }) => problem.includes('schema version'))).toHaveLength(errors)
+    })
+
     test('finds a missing table, and a database without tables', async () => {
       await queryMysql(url, 'RENAME TABLE litebus_replay TO lost; CREATE DATABASE unused')
       expect(await doctor(url)).toContainEqual(

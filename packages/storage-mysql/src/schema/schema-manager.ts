@@ -69,6 +69,8 @@ export interface Schema {
    * @throws StoreUnavailableError
    */
   readonly ready: () => Promise<ServerFacts>
+  /** Asks the server now whether this package can use the installed version. */
+  readonly isUsable: () => Promise<boolean>
   /** Asks the server now, and logs nothing. */
   readonly inspect: (on: Database) => Promise<ServerFacts>
   /** Makes the next `ready` ask the server again. */
@@ -217,6 +219,7 @@ export function createSchema(parts: SchemaParts): Schema {
         checked = undefined
         throw error
       })),
+    isUsable: async () => versionFault(await progress()) === undefined,
     inspect,
     distrust: () => (checked = undefined),
     refuseUnsafe,

@@ -134,7 +134,7 @@ async function checkConnections(read: Read, allowed: number): Promise<Finding[]>
 async function checkVersion({ names, schema }: Installation, missing: readonly string[]): Promise<Finding[]> {
   const { installed, expected } = await schema.manager.version()
   const error = { check: 'schema', severity: 'error' } as const
-  if (installed !== expected)
+  if (!(await schema.isUsable()))
     return [
       {
         ...error,
