@@ -1,22 +1,13 @@
 /* `@litebus/storage-mysql/kysely` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { bypassQueue, sendInKysely } from '../transaction/kysely-handles.ts'
+import { bypassQueue, sendInKysely, trackBuilder } from '../transaction/kysely-handles.ts'
 import { sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
-import { trackCallbacks } from '../transaction/scopes.ts'
 
 /** A `Kysely` object. */
 export interface KyselyDatabase<TTransaction> {
   /** Begins a transaction. */
   transaction(): { execute(work: (transaction: TTransaction) => Promise<void>): Promise<void> }
-}
-
-/** Kysely queues the statements of a transaction, and its COMMIT overtakes them. The scope makes it wait for a ticket. */
-function track(builder: unknown): unknown {
-  for (const name of ['setIsolationLevel', 'setAccessMode'])
-    if (memberOf(builder, name) !== undefined) hook(builder, name, (set, values) => track(set(...values)))
-  trackCallbacks(builder, 'execute', { keyOf: (trx) => trx as object, outerOf: () => undefined })
-  return builder
 }
 
 /**
@@ -29,7 +20,7 @@ export function kyselyStorage<TTransaction extends object>(
   db: KyselyDatabase<TTransaction>,
   pool: object,
 ): MysqlStorage<TTransaction> {
-  hook(db, 'transaction', (begin) => track(begin()))
+  hook(db, 'transaction', (begin) => trackBuilder(begin()))
   const source = trackPool(pool)
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',

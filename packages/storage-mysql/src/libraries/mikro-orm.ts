@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/mikro-orm` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { bypassQueue, sendInKysely, sendThrough } from '../transaction/kysely-handles.ts'
+import { bypassQueue, sendInKysely, sendThrough, trackBuilder } from '../transaction/kysely-handles.ts'
 import { sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -27,9 +27,16 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   // The pool exists only once MikroORM has connected, and is replaced when it reconnects.
   const sources = poolsOf.get(connection) ?? new WeakSet()
   poolsOf.set(connection, sources)
+  const trackedPool = async (): Promise<object> => {
+    const pool = trackPool(await call(connection, 'getNativeClient'))
+    sources.add(pool)
+    return pool
+  }
+  // `em.getKysely()` returns this client, and an `em` can adopt its transactions.
+  hook(connection, 'getClient', (getClient, values) => trackClient(getClient(...values), trackedPool))
   hook(connection, 'begin', async (begin, [options]) => {
     const outer = memberOf(options, 'ctx')
-    if (outer === undefined) sources.add(trackPool(await call(connection, 'getNativeClient')))
+    if (outer === undefined) await trackedPool()
     const context = await begin(options)
     if (lent.has(outer as object)) {
       lent.add(context as object)
@@ -45,7 +52,7 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
     expected: 'the em of em.transactional(async (em) => …) of MikroORM',
     entry: 'mikro-orm',
     sources,
-    pool: { key: connection, size: async () => sizeOfPool(await call(connection, 'getNativeClient')) },
+    pool: { key: connection, size: async () => sizeOfPool(await trackedPool()) },
     defersWrites: true,
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
     send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
@@ -62,6 +69,15 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
         { isolationLevel: isolation },
       ),
   })
+}
+
+/** Lets each transaction of a Kysely client, and of the clients that it derives, wait for `prepare`. */
+function trackClient(client: unknown, prepare: () => Promise<unknown>): unknown {
+  for (const name of ['transaction', 'startTransaction'])
+    hook(client, name, (begin) => trackBuilder(begin(), prepare))
+  for (const name of ['withPlugin', 'withoutPlugins', 'withSchema'])
+    hook(client, name, (derive, values) => trackClient(derive(...values), prepare))
+  return client
 }
 
 const poolsOf = new WeakMap<object, WeakSet<object>>()

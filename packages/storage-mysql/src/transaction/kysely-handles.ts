@@ -1,5 +1,24 @@
 /* What Kysely and MikroORM, which is built on it, have in common. */
-import { call, hook, invoke, type Method } from './hooks.ts'
+import { call, hook, invoke, memberOf, type Method } from './hooks.ts'
+import { trackCallbacks } from './scopes.ts'
+
+/**
+ * Tracks the builder of a transaction, which begins only after `prepare`. Kysely queues the statements of a transaction, and its
+ * COMMIT overtakes them. The scope makes it wait for a ticket.
+ */
+export function trackBuilder(builder: unknown, prepare?: () => Promise<unknown>): unknown {
+  for (const name of ['setIsolationLevel', 'setAccessMode'])
+    if (memberOf(builder, name) !== undefined)
+      hook(builder, name, (set, values) => trackBuilder(set(...values), prepare))
+  if (prepare !== undefined) {
+    const execute = (memberOf(builder, 'execute') as Method).bind(builder)
+    Reflect.set(builder as object, 'execute', (...values: unknown[]) =>
+      prepare().then(() => execute(...values)),
+    )
+  }
+  trackCallbacks(builder, 'execute', { keyOf: (trx) => trx as object, outerOf: () => undefined })
+  return builder
+}
 
 /** Sends a statement in a transaction of Kysely. */
 export function sendInKysely(trx: unknown, sql: string): Promise<unknown> {

@@ -137,6 +137,30 @@ await describeMysql('what only one library has', (server) => {
     })
   })
 
+  describe.each([
+    ['its Kysely client', {}],
+    ['a Kysely client with its plugin', { convertValues: true }],
+  ])('MikroORM, before an em has begun a transaction, with %s', (_, options) => {
+    const shop = useShop(database, mikroOrm)
+
+    it('lets an em adopt a transaction of that client', async () => {
+      const { plain, place, stored } = shop()
+      await (plain as MikroOrmManager).getConnection().connect()
+      const client = (plain as MikroOrmManager).getKysely(options)
+      const placeIn = (context: unknown, name: string) => {
+        const em = (plain as MikroOrmManager).fork()
+        em.setTransactionContext(context)
+        return place(em, name)
+      }
+      const [committed, undone] = [newName(), newName()]
+      await client.transaction().execute((context) => placeIn(context, committed))
+      const byHand = await client.startTransaction().execute()
+      await placeIn(byHand, undone)
+      await byHand.rollback().execute()
+      expect([await stored(committed), await stored(undone)]).toEqual([both, neither])
+    })
+  })
+
   describe('MikroORM', () => {
     const shop = useShop(database, mikroOrm, { handlers: taskHandlers })
 
