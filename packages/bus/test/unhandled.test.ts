@@ -201,9 +201,9 @@ describe('a delivery that a bus cannot read', () => {
 })
 
 describe('a bus explains', () => {
-  it('that a handler which returned a value has run', async () => {
+  it('that a handler which returned an error has run', async () => {
     await using f = fixture()
-    const handle = () => ({ accepted: true }) as never
+    const handle = () => new Error('declined') as never
     await f.start(['placed'], { handlers: [defineHandler({ contract: contractNamed('placed'), handle })] })
     await f.deliver(one, placed)
     expect(await f.deadLetters()).toMatchObject([{ text: expect.stringContaining('The handler has run') }])

@@ -2,7 +2,6 @@ import {
   InvalidOperationError,
   type Failure,
   type FailureClassifier,
-  type HandlerResult,
   type HandlingContext,
   type InboundMessage,
   type Clock,
@@ -13,6 +12,7 @@ import {
   classifyFailure,
   executionBudgetExceeded,
   failureOfResult,
+  resultOfReturned,
   finalFailureOf,
   type DecodedMessage,
   type WireMetadata,
@@ -202,7 +202,8 @@ function refuseCompletion(): Promise<never> {
   )
 }
 
-function outcomeOf(result: HandlerResult): HandlerOutcome {
+function outcomeOf(returned: unknown): HandlerOutcome {
+  const result = resultOfReturned(returned)
   const failed = failureOfResult(result)
   return failed === undefined
     ? { kind: 'succeeded' }

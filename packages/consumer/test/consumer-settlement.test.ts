@@ -187,9 +187,18 @@ describe('the settlement of a delivery', () => {
     ['a plain value', { ok: true }],
     ['null', null],
     ['a number', 7],
-  ])('a handler that returns %s has its message parked as an invalid result', async (_name, value) => {
+  ])('a handler that returns %s has succeeded', async (_name, value) => {
     const { clock, consumer, order, waiting } = bench()
-    const subject = consumer(() => value as never)
+    await using subject = consumer(() => value as never)
+    order('a')
+    await subject.start()
+    await clock.advance(1)
+    expect([subject.counts().acked, waiting('orders.dead')]).toEqual([1, []])
+  })
+
+  it('a handler that returns an error has its message parked as an invalid result', async () => {
+    const { clock, consumer, order, waiting } = bench()
+    const subject = consumer(() => new Error('declined') as never)
     order('a')
     await subject.start()
     await clock.advance(1)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, retry, type HandlerResult } from '../src/index.ts'
-import { failureOfResult } from '../src/api/handlers/handler-result.ts'
+import { failureOfResult, resultOfReturned } from '../src/api/handlers/handler-result.ts'
 import { storeLimits } from '../src/api/messages/storable.ts'
 
 it('a result from JavaScript without a code has the code UNKNOWN', () => {
@@ -39,10 +39,17 @@ describe('failureOfResult', () => {
     expect(failureOfResult(retry({ code: 'X', afterMs }))?.retryAfterMs).toBe(expected)
   })
 
-  it.each([null, 7, 'retry', {}, { kind: 'ok' }, []])(
-    'treats %p as an invalid result, not as success',
+  it.each([[null], [7], ['retry'], [{}], [{ kind: 'ok' }], [[]], [[{ kind: 'reject' }]]])(
+    'treats %p as a success',
     (value) => {
-      expect(failureOfResult(value as unknown as HandlerResult)).toEqual({
+      expect(failureOfResult(resultOfReturned(value))).toBeUndefined()
+    },
+  )
+
+  it.each([[new Error('declined')], [[undefined, reject({ code: 'BAD' })]]])(
+    'treats %p as an invalid result',
+    (value) => {
+      expect(failureOfResult(resultOfReturned(value))).toEqual({
         failure: { category: 'CONFIGURATION', code: 'HANDLER_RESULT_INVALID' },
       })
     },

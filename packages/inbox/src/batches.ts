@@ -16,7 +16,7 @@ import {
   type Completion,
   inFreshContext,
 } from '@litebus/core/adapter'
-import { isTransactionEndedByHandler } from '@litebus/core/internal'
+import { isTransactionEndedByHandler, resultOfReturned } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import {
   classifyHandlerFailure,
@@ -147,15 +147,16 @@ async function handleTogether<TTransaction>(
 ): Promise<HandlerResult> {
   if (handler.batch !== undefined) {
     unstarted.clear()
-    return (await handler.batch.handle(
-      items.map(({ message, context }) => ({ message, context })),
-    )) as HandlerResult
+    return resultOfReturned(
+      await handler.batch.handle(items.map(({ message, context }) => ({ message, context }))),
+    )
   }
   for (const [index, { envelope, message, context, span }] of items.entries()) {
     if (index > 0) await beforeNext?.()
     context.signal.throwIfAborted()
     unstarted.delete(envelope)
-    const handle = async (): Promise<HandlerResult> => handler.handle(message, context)
+    const handle = async (): Promise<HandlerResult> =>
+      resultOfReturned(await handler.handle(message, context))
     const result = await inFreshContext(() => span?.run?.(handle) ?? handle())
     if (result !== undefined) return result
   }

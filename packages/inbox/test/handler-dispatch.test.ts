@@ -108,10 +108,10 @@ describe('a handler that', () => {
     })
   })
 
-  it('returns an invalid result parks its message instead of completing it', async () => {
+  it('returns an error parks its message instead of completing it', async () => {
     const { inbox, processor, row } = bench()
     const { id } = await inbox.accept(orderPlaced, { id: '1' })
-    await processor([handler(() => ({ rows: 1 }) as never)]).processPending()
+    await processor([handler(() => new Error('declined') as never)]).processPending()
     expect(await row(id)).toMatchObject({ state: 'parked', failures: [{ code: 'HANDLER_RESULT_INVALID' }] })
   })
 })

@@ -36,6 +36,14 @@ const fail = (): never => {
   throw new Error('failed')
 }
 
+it('commits the transaction of a handler that returns a value', async () => {
+  await using app = await application([Billing]).start()
+  app.get(Billing).finish = () => ({ id: 7 }) as never
+  const bus = getTestBus(app)
+  await bus.deliver(placed, { id: 'a' })
+  expect([(await bus.sent(invoiced)).length, await bus.deadLetters()]).toEqual([1, []])
+})
+
 it('joins a send to @Transactional(), and stores one outside of it alone', async () => {
   await using app = await application([Billing]).start()
   const billing = app.get(Billing)

@@ -7,7 +7,7 @@ import {
   type HandlingContext,
 } from '@litebus/core'
 import { errorFields, createLogThrottle } from '@litebus/core/adapter'
-import { isRetryOrReject } from '@litebus/core/internal'
+import { isRetryOrReject, resultOfReturned } from '@litebus/core/internal'
 import { announceCommit } from './transaction-scope.ts'
 
 const noTransactionDelayMs = 1000
@@ -45,7 +45,7 @@ export function createHandleInTransaction(
         // closed the dependencies that the handler needs.
         const isLate = context.signal.aborted || context.stopping.aborted
         const returned = isLate ? postpone({ afterMs: 0 }) : ((await handle()) as HandlerResult)
-        if (!hasResult || isRetryOrReject(returned)) attempt.result = returned
+        if (!hasResult || isRetryOrReject(returned)) attempt.result = resultOfReturned(returned)
         if (attempt.result !== undefined) throw new Error('the handler did not complete its message')
         await context.completeIn(transaction, returned)
       })

@@ -1,3 +1,5 @@
+/// <reference lib="esnext.error" />
+import { types } from 'node:util'
 import { wiringOf } from '../../util/options/wiring.ts'
 import { repeatedStart } from '../sagas/saga-rules.ts'
 import { failureCode, type Failure } from '../../policies/failure.ts'
@@ -79,6 +81,19 @@ export function isRetryOrReject(returned: unknown): returned is RetryResult | Re
   return typeof returned === 'object' && returned !== null && Object.hasOwn(returned, brand)
 }
 
+/**
+ * The result of a plain handler or middleware. Any other value is a success, such as the answer of an SDK that an arrow function passes on.
+ * An error, or a list with a result in it, was meant as a failure. It is passed on, and {@link failureOfResult} refuses it.
+ */
+export function resultOfReturned(returned: unknown): HandlerResult {
+  if (typeof returned !== 'object' || returned === null) return undefined
+  // The type of a result can also be written as a literal.
+  const kind: unknown = Reflect.getOwnPropertyDescriptor(returned, 'kind')?.value
+  const isList = Array.isArray(returned) && !types.isProxy(returned)
+  const isFailure = Error.isError(returned) || (isList && returned.some(isRetryOrReject))
+  return kind === 'retry' || kind === 'reject' || isFailure ? (returned as HandlerResult) : undefined
+}
+
 /** Asks for another attempt, after `afterMs` or after the backoff. */
 export function retry(options: { readonly code: string; readonly afterMs?: number }): RetryResult
 export function retry({ code = '', afterMs }: Partial<RetryResult> = {}): RetryResult {
@@ -129,13 +144,14 @@ export function reject({ code = '', reason }: Partial<RejectResult> = {}): Rejec
 export function reasonOfResult(result: unknown): string | undefined {
   const { kind, reason } = (result ?? {}) as Partial<Record<'kind' | 'reason', unknown>>
   if (kind === 'retry' || kind === 'reject') return typeof reason === 'string' ? reason : undefined
-  const found = result === null ? 'null' : typeof result
-  return `expected the handler to return nothing, retry() or reject(), found a value of type ${found}. The handler has run, so a redrive repeats its effects outside the transaction. Await the last call instead of returning it`
+  const found = Array.isArray(result)
+    ? 'a list with retry() or reject() in it; return one of them for all messages'
+    : 'an error; throw it instead'
+  return `expected the handler to return a value, retry() or reject(), found ${found}. The handler has run, so a redrive repeats its effects outside the transaction`
 }
 
 /**
- * Maps a handler result to a failure and the requested delay; `undefined` for success. Accepts any value from untyped
- * code: a result other than nothing, `retry` or `reject` is a handler bug, not a success.
+ * Maps a result of {@link resultOfReturned} to a failure and the requested delay; `undefined` for success.
  */
 export function failureOfResult(
   result: HandlerResult,

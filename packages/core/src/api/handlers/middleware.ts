@@ -1,7 +1,7 @@
 import { OptionsError } from '../errors/errors.ts'
 import type { HandlerContext } from './handler-context.ts'
 import { copyHandler } from './handler-faults.ts'
-import type { HandlerResult } from './handler-result.ts'
+import { resultOfReturned, type HandlerResult } from './handler-result.ts'
 import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
 
 /**
@@ -36,7 +36,7 @@ export function withMiddleware<TTransaction>(
     context: HandlerContext<TTransaction>,
   ): Promise<HandlerResult> => {
     const current = middleware[index]
-    if (current === undefined) return (await handler.handle(message, context)) as HandlerResult
+    if (current === undefined) return resultOfReturned(await handler.handle(message, context))
     let inner: Promise<HandlerResult> | undefined
     let settled: Promise<unknown> | undefined
     const next = (): Promise<HandlerResult> => {
@@ -45,7 +45,7 @@ export function withMiddleware<TTransaction>(
       return inner
     }
     try {
-      return ((await current(context, next, message)) as HandlerResult) ?? (await inner)
+      return resultOfReturned(await current(context, next, message)) ?? (await inner)
     } finally {
       // Waits for the handler even if the middleware has not awaited `next`. Otherwise the next message of the
       // ordering key could start while this handler is still running.
