@@ -12,7 +12,8 @@ export interface BackoffOptions {
   /** Factor from one attempt to the next. @defaultValue 2 */
   readonly multiplier?: number
   /**
-   * Longest delay before jitter, in milliseconds.
+   * Longest delay before jitter, in milliseconds. It also limits the wait for a `Retry-After`. If you set it, it applies to the slow
+   * attempts of an outage too.
    * @defaultValue 300 000, or 16 times `initialDelayMs` if that is more
    */
   readonly maxDelayMs?: number

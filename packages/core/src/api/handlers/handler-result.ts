@@ -147,7 +147,7 @@ export function reasonOfResult(result: unknown): string | undefined {
   const found = Array.isArray(result)
     ? 'a list with retry() or reject() in it; return one of them for all messages'
     : 'an error; throw it instead'
-  return `expected the handler to return a value, retry() or reject(), found ${found}. The handler has run, so a redrive repeats its effects outside the transaction`
+  return `expected the handler to return nothing, a value, retry() or reject(), found ${found}. The handler has run, so a redrive repeats its effects outside the transaction`
 }
 
 /**

@@ -5,8 +5,8 @@ import { resultOfReturned, type HandlerResult } from './handler-result.ts'
 import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
 
 /**
- * Runs around a handler, inside the handler's transaction if there is one. If the middleware returns nothing, the
- * result or error of `next` applies. If the middleware does not call `next`, the message is completed without
+ * Runs around a handler, inside the handler's transaction if there is one. Unless the middleware returns `retry`, `postpone`
+ * or `reject`, the result or error of `next` applies. If the middleware does not call `next`, the message is completed without
  * its handler.
  */
 export type HandlerMiddleware<TTransaction = unknown> = (
