@@ -10,8 +10,8 @@ import { pino } from 'pino'
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the errors of libraries have no common type
 export type Catch = (error: any) => unknown
 
-const job = defineJob<number, void>({ name: 'order', version: 1 })
-const child = defineJob<number, void>({ name: 'charge', version: 1 })
+const job = defineJob<number>({ name: 'order', version: 1 })
+const child = defineJob<number>({ name: 'charge', version: 1 })
 
 /** What pino and `console.log` print of a value. */
 export function logOf(value: unknown): string {

@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-argument, @typescript-eslint/no-unsafe-call -- the errors have no common type */
+/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-argument -- the errors have no common type */
 import { describe, expect, it } from '@jest/globals'
 import { APICallError } from 'ai'
 import { isAxiosError } from 'axios'
@@ -79,7 +79,12 @@ it.each<[Client, keyof typeof conditions, string, Catch]>([
     'recognizes the library',
     (error) => APICallError.isInstance(error) && error.statusCode,
   ],
-  ['AI SDK', 'refusal', 'reads the body', (error) => [error.responseBody, error.isRetryable]],
+  [
+    'AI SDK',
+    'refusal',
+    'reads the body',
+    (error) => [error.responseBody, error.isRetryable, error.responseHeaders['content-type']],
+  ],
   [
     'AI SDK',
     'refusal',

@@ -7,7 +7,7 @@ import { httpClients } from '../../support/http-clients.ts'
 import { errorOf, LocalServers } from '../../support/local-servers.ts'
 
 const [minute, hour] = [60_000, 3_600_000]
-const contract = defineJob<number, void>({ name: 'ship', version: 1 })
+const contract = defineJob<number>({ name: 'ship', version: 1 })
 const answer = { error: { type: 'api_error', message: 'no' } }
 
 type Kind = 'handler' | 'step'

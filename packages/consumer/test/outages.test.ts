@@ -31,7 +31,7 @@ describe.each<RetryProfile>([
   it('waits as long as a thrown answer asks', async () => {
     const { clock, consumer, order, seen } = bench()
     const cause = new Response(null, { status: 429, headers: { 'retry-after': '20' } })
-    await using subject = consumer(() => Promise.reject(new Error('failed', { cause })), {
+    await using subject = consumer(() => Promise.reject<undefined>(new Error('failed', { cause })), {
       retry: { ...profile, ...dead },
     })
     order('a')

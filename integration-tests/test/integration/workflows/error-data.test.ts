@@ -250,7 +250,7 @@ describe('an omitted member', () => {
   it('can be returned by a step, and is still not readable then', async () => {
     await using service = await open(storageKind, async ({ step }) => {
       const error: any = await step('a', failing({ 'the/data': { auth: {} } })).catch((one: unknown) => one)
-      const auth: any = await step('b', () => error['the/data'].auth)
+      const auth = await step('b', () => error['the/data'].auth as { key: string })
       return auth.key
     })
     await service.start()

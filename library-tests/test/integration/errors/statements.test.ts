@@ -2,6 +2,7 @@
 /* An insert with a new token fails on PostgreSQL. */
 import { afterAll, describe, it } from '@jest/globals'
 import pg from 'pg'
+import { Sequelize } from 'sequelize'
 import { postgres } from '../../../../integration-tests/support/services/index.ts'
 import { expectNoSecret, expectSameAnswer, logOf, type Catch } from '../../../support/caught-error.ts'
 import { errorOf } from '../../../support/local-servers.ts'
@@ -9,7 +10,9 @@ import { postgresClients } from '../../../support/sql-clients.ts'
 
 const secret = ['TOP', 'SECRET'].join('')
 const database = await (await postgres()).createDatabase()
-afterAll(() => database[Symbol.asyncDispose]())
+afterAll(async () => {
+  await database[Symbol.asyncDispose]()
+})
 const pool = new pg.Pool({ connectionString: database.url })
 await pool.query(`create table accounts (email text primary key check (email <> ''), token text)`)
 await pool.query(`insert into accounts values ('ann', '')`)
@@ -51,4 +54,15 @@ describe.each(Object.entries(postgresClients))('%s', (name, insert) => {
   it('shows a logger the statement only if the original does', async () => {
     await expectSameAnswer(await failureWith('ann'), (error) => logOf(error).includes('insert into'))
   })
+})
+
+it('Sequelize leaves no value that it has written into a statement', async () => {
+  const sequelize = new Sequelize(database.url, { logging: false })
+  const rows = [{ email: 'ann', token: `it's \\' ${secret}` }]
+  const error = await errorOf(() => sequelize.getQueryInterface().bulkInsert('accounts', rows))
+  await sequelize.close()
+  await expectNoSecret(error, secret)
+  await expectSameAnswer(error, ({ sql }) =>
+    String(sql).startsWith('INSERT INTO "accounts" ("email","token")'),
+  )
 })

@@ -18,8 +18,8 @@ const omissions: readonly (readonly [names: readonly string[], applies: (member:
   [requestNames, () => true],
   [clientNames, ({ value }) => holdsMachinery(value)],
   [['url'], ({ isOfResponse }) => isOfResponse],
-  // The AI SDK, and a process that could not be started.
-  [['requestBodyValues', 'responseHeaders', 'spawnargs'], () => true],
+  // The request and a header of the answer in the AI SDK, and a process that could not be started.
+  [['requestBodyValues', 'set-cookie', 'spawnargs'], () => true],
   // Sequelize has the statement in `sql`. The others have it in `query`, as an application's search may too.
   [['parameters'], ({ holder }) => hasText(holder, 'sql') || 'driverError' in holder],
   [['parameters', 'args'], ({ holder }) => hasText(holder, 'query') && 'args' in holder && 'types' in holder],

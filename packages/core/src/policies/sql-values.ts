@@ -8,8 +8,11 @@ import { ifReadable, wrappedErrorsOf } from './outages/wrapped-errors.ts'
 /** A text that quotes values, and what takes its place. */
 type Quotation = readonly [text: string, without: string]
 
-/** The texts and numbers that mysql2 and Knex write into a statement. A quoted name is matched too, so that it can be kept whole. */
-const mysqlLiterals = /`[^`]*`|X?'[^'\\]*(?:\\.[^'\\]*)*'|\b\d+(?:\.\d+)?\b/gsu
+/** The texts and numbers that a client writes into a statement. The first group matches what is kept whole, such as a quoted name. */
+const literals = {
+  mysql: /(`[^`]*`)|X?'[^'\\]*(?:\\.[^'\\]*)*'|\b\d+(?:\.\d+)?\b/gsu,
+  postgres: /("[^"]*"|\$\d+)|(?:'[^']*')+|\b\d+(?:\.\d+)?\b/gu,
+}
 
 /** For a violated NOT NULL, CHECK or view, the detail of PostgreSQL lists the whole row. */
 const statesWithRow: ReadonlySet<unknown> = new Set(['23502', '23514', '44000'])
@@ -22,21 +25,24 @@ export function sqlValueRemover(error: unknown): (text: string) => string {
 }
 
 function quotationsOf(error: ClientError): Quotation[] {
+  const { code, originalCode = code, severity, detail, query, sql, sqlMessage } = error
   const message = String(error.message)
-  if (typeof error['sqlMessage'] === 'string') {
-    // Knex puts its own rendering of the statement before the server's message.
-    const ending = ` - ${error['sqlMessage']}`
-    return [error['sql'], message.endsWith(ending) && message.slice(0, -ending.length)]
-      .filter((statement) => typeof statement === 'string')
-      .map((statement) => [statement, withoutLiterals(statement)])
+  const found: Quotation[] = []
+  const addStatement = (text: string, pattern: RegExp): void => {
+    found.push([text, text.replaceAll(pattern, (_, kept?: string) => kept ?? '?')])
   }
-  const { code, originalCode = code, detail, query } = error
+  if (typeof sqlMessage === 'string') {
+    // Knex puts its own rendering of the statement before the server's message.
+    if (message.endsWith(` - ${sqlMessage}`))
+      addStatement(message.slice(0, -` - ${sqlMessage}`.length), literals.mysql)
+    if (typeof sql === 'string') addStatement(sql, literals.mysql)
+  }
+  // Sequelize adds its statement to the error of pg.
+  if (typeof severity === 'string' && typeof sql === 'string') addStatement(sql, literals.postgres)
   if (statesWithRow.has(originalCode) && typeof detail === 'string')
-    return [[detail, detail.replace(/\(.*\)/su, '(?)')]]
-  const ofDrizzle = typeof query === 'string' && `Failed query: ${query}`
-  return ofDrizzle && message.startsWith(`${ofDrizzle}\nparams: `) ? [[message, ofDrizzle]] : []
-}
-
-function withoutLiterals(statement: string): string {
-  return statement.replaceAll(mysqlLiterals, (part) => (part.startsWith('`') ? part : '?'))
+    found.push([detail, detail.replace(/\(.*\)/su, '(?)')])
+  // The message of Drizzle ends with all parameters.
+  if (typeof query === 'string' && message.startsWith(`Failed query: ${query}\nparams: `))
+    found.push([message, `Failed query: ${query}`])
+  return found
 }

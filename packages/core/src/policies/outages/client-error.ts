@@ -39,9 +39,8 @@ export function statusesOf(error: ClientError): number[] {
   )
   // SendGrid has the status in `code`, and a `response` without one.
   const { code, response } = error
-  if (typeof code === 'number' && found.every((one) => one === undefined) && response?.headers !== undefined)
-    found.push(code)
-  return found.filter((one): one is number => typeof one === 'number' && one >= 100)
+  const isInCode = typeof code === 'number' && !found.some(Boolean) && response?.headers !== undefined
+  return (isInCode ? [code] : found).filter((one): one is number => typeof one === 'number' && one >= 100)
 }
 
 /** Reads a header from a `Headers` object, or from a record with names in lower case. */

@@ -77,7 +77,7 @@ export const clients: Readonly<Record<string, Rule>> = {
   'HTTP clients'(error) {
     const status = statusesOf(error).find(isOutageStatus)
     if (status !== undefined) return down(`HTTP_${String(status)}`)
-    return isProviderThrottling(error as object) ? down('HTTP_THROTTLED') : undefined
+    return isProviderThrottling(error) ? down('HTTP_THROTTLED') : undefined
   },
 
   'Node.js': anyOf(
