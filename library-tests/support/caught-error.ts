@@ -52,7 +52,7 @@ export async function catchInWorkflow(error: unknown, decide: Catch, thrower: 's
 }
 
 /** Expects that `decide` answers for the copy as it does for the original. */
-export async function expectSameAnswer(
+export async function expectAnswerAsPlain(
   error: unknown,
   decide: Catch,
   thrower?: 'step' | 'child',
@@ -64,13 +64,14 @@ export async function expectSameAnswer(
   expect(answers.map((answer) => JSON.stringify(answer))).toEqual([expected, expected])
 }
 
-/** Expects that the copy can be logged, and that neither its log nor the storage has the secret. */
-export async function expectNoSecret(
-  error: unknown,
-  secret: string,
-  thrower?: 'step' | 'child',
-): Promise<void> {
-  const { answers, stored } = await catchInWorkflow(error, logOf, thrower)
-  expect(answers).toHaveLength(2)
-  expect([stored, ...answers].join()).not.toContain(secret)
+/** The places that have the secret after a step and a child have thrown the error, and the workflow has logged its copy. */
+export async function leaksOf(error: unknown, secret: string): Promise<string[]> {
+  const leaks: string[] = []
+  for (const thrower of ['step', 'child'] as const) {
+    const { answers, stored } = await catchInWorkflow(error, logOf, thrower)
+    expect(answers).toHaveLength(2)
+    if (stored.includes(secret)) leaks.push(`the storage, from a ${thrower}`)
+    if (answers.join().includes(secret)) leaks.push(`the log, from a ${thrower}`)
+  }
+  return leaks
 }

@@ -4,8 +4,8 @@ import { APICallError } from 'ai'
 import { isAxiosError } from 'axios'
 import {
   catchInWorkflow,
-  expectNoSecret,
-  expectSameAnswer,
+  leaksOf,
+  expectAnswerAsPlain,
   logOf,
   type Catch,
 } from '../../support/caught-error.ts'
@@ -93,7 +93,7 @@ it.each<[Client, keyof typeof conditions, string, Catch]>([
   ],
   ['SendGrid', 'refusal', 'reads the body', (error) => [error.code, error.response.body]],
 ])('for %s after a %s, a catch that %s decides as for the original', async (client, condition, _, decide) => {
-  await expectSameAnswer(await failureOf(client, condition), decide)
+  await expectAnswerAsPlain(await failureOf(client, condition), decide)
 })
 
 it.each<[Client, keyof typeof conditions, string, Catch]>([
@@ -105,21 +105,20 @@ it.each<[Client, keyof typeof conditions, string, Catch]>([
 ])(
   'for %s in a child after a %s, a catch that %s decides as for the original',
   async (client, condition, _, decide) => {
-    await expectSameAnswer(await failureOf(client, condition), decide, 'child')
+    await expectAnswerAsPlain(await failureOf(client, condition), decide, 'child')
   },
 )
 
 describe.each(Object.keys(httpClients) as Client[])('%s', (client) => {
   it.each(['refusal', 'closed connection'] as const)('leaves no credential after a %s', async (condition) => {
     const error = await failureOf(client, condition)
-    await expectNoSecret(error, secret)
-    await expectNoSecret(error, secret, 'child')
+    expect(await leaksOf(error, secret)).toEqual([])
   })
 })
 
 it('a logger does not see the response that got hides', async () => {
   const error = await failureOf('got', 'large page')
-  await expectSameAnswer(error, (one) => logOf(one).includes('Try another card'))
+  await expectAnswerAsPlain(error, (one) => logOf(one).includes('Try another card'))
 })
 
 it.each<[string, Catch]>([

@@ -1,8 +1,8 @@
 /* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-call -- the errors have no common type */
 /* The clients of MySQL write values into the text of a statement. A local server refuses each insert. */
-import { describe, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { createConnection } from 'mysql2/promise'
-import { expectNoSecret, expectSameAnswer } from '../../support/caught-error.ts'
+import { leaksOf, expectAnswerAsPlain } from '../../support/caught-error.ts'
 import { errorOf, host, LocalServers } from '../../support/local-servers.ts'
 import { insertWithKnex } from '../../support/sql-clients.ts'
 
@@ -56,12 +56,11 @@ describe.each([
 
   it('leaves no parameter, in a step or in a dead letter', async () => {
     const error = await failure()
-    await expectNoSecret(error, secret)
-    await expectNoSecret(error, secret, 'child')
+    expect(await leaksOf(error, secret)).toEqual([])
   })
 
   it('lets a catch decide as on the original', async () => {
-    await expectSameAnswer(await failure(), (error) => [
+    await expectAnswerAsPlain(await failure(), (error) => [
       error.code,
       error.sqlMessage,
       error.message.endsWith("for key 'PRIMARY'"),

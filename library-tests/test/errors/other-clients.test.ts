@@ -1,10 +1,10 @@
 /* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return -- the errors have no common type */
 import { spawnSync } from 'node:child_process'
-import { it } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import { Redis } from 'ioredis'
 import { createTransport } from 'nodemailer'
 import { DataTypes, Sequelize } from 'sequelize'
-import { expectNoSecret, expectSameAnswer, logOf, type Catch } from '../../support/caught-error.ts'
+import { leaksOf, expectAnswerAsPlain, logOf, type Catch } from '../../support/caught-error.ts'
 import { errorOf, host, ignore, LocalServers } from '../../support/local-servers.ts'
 
 const secret = ['TOP', 'SECRET'].join('')
@@ -40,7 +40,7 @@ async function failureOf(name: keyof typeof failures): Promise<unknown> {
 it.each(Object.keys(failures) as (keyof typeof failures)[])(
   'the error of %s leaves no secret',
   async (name) => {
-    await expectNoSecret(await failureOf(name), secret)
+    expect(await leaksOf(await failureOf(name), secret)).toEqual([])
   },
 )
 
@@ -64,7 +64,7 @@ it.each<[keyof typeof failures, Catch]>([
     ({ errors: [item] }) => [item.path, item.type, item.validatorKey, item.message, typeof logOf(item)],
   ],
 ])('a catch decides on the error of %s as on the original', async (name, decide) => {
-  await expectSameAnswer(await failureOf(name), decide)
+  await expectAnswerAsPlain(await failureOf(name), decide)
 })
 
 it.each<object>([
@@ -75,9 +75,11 @@ it.each<object>([
   { url: 'https://shop.example/orders/7' },
 ])("an application's own members %j stay", async (members) => {
   const read: Catch = (error) => Object.keys(members).map((name) => error[name])
-  await expectSameAnswer(Object.assign(new Error('failed'), members), read)
+  await expectAnswerAsPlain(Object.assign(new Error('failed'), members), read)
 })
 
 it('a plain client with methods leaves no key', async () => {
-  await expectNoSecret(Object.assign(new Error('failed'), { client: { key: secret, send: ignore } }), secret)
+  expect(
+    await leaksOf(Object.assign(new Error('failed'), { client: { key: secret, send: ignore } }), secret),
+  ).toEqual([])
 })

@@ -1,10 +1,10 @@
 /* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return -- the errors have no common type */
 /* An insert with a new token fails on PostgreSQL. */
-import { afterAll, describe, it } from '@jest/globals'
+import { afterAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
 import { Sequelize } from 'sequelize'
 import { postgres } from '../../../../integration-tests/support/services/index.ts'
-import { expectNoSecret, expectSameAnswer, logOf, type Catch } from '../../../support/caught-error.ts'
+import { leaksOf, expectAnswerAsPlain, logOf, type Catch } from '../../../support/caught-error.ts'
 import { errorOf } from '../../../support/local-servers.ts'
 import { postgresClients } from '../../../support/sql-clients.ts'
 
@@ -43,16 +43,15 @@ describe.each(Object.entries(postgresClients))('%s', (name, insert) => {
     ['a violated check', ''],
   ])('leaves no parameter after %s, in a step or in a dead letter', async (_, email) => {
     const error = await failureWith(email)
-    await expectNoSecret(error, secret)
-    await expectNoSecret(error, secret, 'child')
+    expect(await leaksOf(error, secret)).toEqual([])
   })
 
   it('lets a catch decide as on the original', async () => {
-    await expectSameAnswer(await failureWith('ann'), (error) => catches[name]?.(error))
+    await expectAnswerAsPlain(await failureWith('ann'), (error) => catches[name]?.(error))
   })
 
   it('shows a logger the statement only if the original does', async () => {
-    await expectSameAnswer(await failureWith('ann'), (error) => logOf(error).includes('insert into'))
+    await expectAnswerAsPlain(await failureWith('ann'), (error) => logOf(error).includes('insert into'))
   })
 })
 
@@ -61,8 +60,8 @@ it('Sequelize leaves no value that it has written into a statement', async () =>
   const rows = [{ email: 'ann', token: `it's \\' ${secret}` }]
   const error = await errorOf(() => sequelize.getQueryInterface().bulkInsert('accounts', rows))
   await sequelize.close()
-  await expectNoSecret(error, secret)
-  await expectSameAnswer(error, ({ sql }) =>
+  expect(await leaksOf(error, secret)).toEqual([])
+  await expectAnswerAsPlain(error, ({ sql }) =>
     String(sql).startsWith('INSERT INTO "accounts" ("email","token")'),
   )
 })
