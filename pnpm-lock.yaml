@@ -599,9 +599,6 @@ importers:
       '@octokit/request':
         specifier: 10.0.20
         version: 10.0.20
-      '@prisma/adapter-mariadb':
-        specifier: 7.10.1
-        version: 7.10.1
       '@prisma/adapter-pg':
         specifier: 7.10.1
         version: 7.10.1

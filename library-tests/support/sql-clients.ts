@@ -19,8 +19,7 @@ async function closing(work: PromiseLike<unknown>, close: () => unknown): Promis
   await Promise.resolve(work).finally(close)
 }
 
-/** Sequelize on either database. */
-export const insertWithSequelize: Insert = (url, email, token) => {
+const insertWithSequelize: Insert = (url, email, token) => {
   const sequelize = new Sequelize(url, { logging: false })
   const columns = { email: { type: DataTypes.TEXT, primaryKey: true }, token: DataTypes.TEXT }
   const accounts = sequelize.define('account', columns, { timestamps: false })
