@@ -1,12 +1,12 @@
 import { OptionsError } from '../errors/errors.ts'
 import type { HandlerContext } from './handler-context.ts'
 import { copyHandler } from './handler-faults.ts'
-import type { HandlerResult } from './handler-result.ts'
+import { resultOfReturned, type HandlerResult } from './handler-result.ts'
 import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
 
 /**
- * Runs around a handler, inside the handler's transaction if there is one. If the middleware returns nothing, the
- * result or error of `next` applies. If the middleware does not call `next`, the message is completed without
+ * Runs around a handler, inside the handler's transaction if there is one. Unless the middleware returns `retry`, `postpone`
+ * or `reject`, the result or error of `next` applies. If the middleware does not call `next`, the message is completed without
  * its handler.
  */
 export type HandlerMiddleware<TTransaction = unknown> = (
@@ -36,7 +36,7 @@ export function withMiddleware<TTransaction>(
     context: HandlerContext<TTransaction>,
   ): Promise<HandlerResult> => {
     const current = middleware[index]
-    if (current === undefined) return (await handler.handle(message, context)) as HandlerResult
+    if (current === undefined) return resultOfReturned(await handler.handle(message, context))
     let inner: Promise<HandlerResult> | undefined
     let settled: Promise<unknown> | undefined
     const next = (): Promise<HandlerResult> => {
@@ -45,7 +45,7 @@ export function withMiddleware<TTransaction>(
       return inner
     }
     try {
-      return ((await current(context, next, message)) as HandlerResult) ?? (await inner)
+      return resultOfReturned(await current(context, next, message)) ?? (await inner)
     } finally {
       // Waits for the handler even if the middleware has not awaited `next`. Otherwise the next message of the
       // ordering key could start while this handler is still running.
