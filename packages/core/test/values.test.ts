@@ -49,6 +49,7 @@ describe('a body', () => {
     [[at, 'text'], `{"$value":[${iso},"text"],"$litebus":{"0":"Date"}}`],
     [new Set([1n]), '{"$value":["1"],"$litebus":["Set",{"*":"bigint"}]}'],
     [{ bytes: Buffer.from('hi') }, '{"bytes":"aGk=","$litebus":{"bytes":"Buffer"}}'],
+    [{ a: Int16Array.of(1) }, '{"a":"AQA=","$litebus":{"a":"class Bytes.Int16Array"}}'],
     [{ $litebus: 'own' }, '{"$value":{"$litebus":"own"},"$litebus":{}}'],
     [{ $value: 1n }, '{"$value":{"$value":"1"},"$litebus":{"$value":"bigint"}}'],
   ])('has notes only where JSON lacks a type: %p', (value, text) => {
@@ -59,6 +60,12 @@ describe('a body', () => {
   it('needs one note for any number of dates in a list', () => {
     const rows = Array.from({ length: 10_000 }, (_, n) => ({ at: n % 2 === 0 ? at : null }))
     expect(encodeValue(rows).notes).toEqual({ '*': { at: 'Date' } })
+  })
+
+  it('cannot add members by its notes', () => {
+    const hidden = JSON.stringify([{ name: 'isAdmin', text: 'true' }])
+    const value = read(JSON.stringify({ id: 1, $litebus: { $hidden: hidden } })) as object
+    expect(Reflect.ownKeys(value)).toEqual(['id'])
   })
 
   it('keeps a member named __proto__ as data', () => {
@@ -77,6 +84,12 @@ describe('a body', () => {
     ['{"a":1,"$litebus":{"a":"constructor"}}', 'a known type in $litebus for message.a'],
     ['{"a":1,"$litebus":{"a":"undefined"}}', 'message.a, found a value that is not null'],
     ['{"a":1,"$litebus":{"a":5}}', 'a type or an object in $litebus for message.a'],
+    ['{"a":[],"$litebus":{"a":"list {\\"count\\":1}"}}', 'a known type in $litebus for message.a'],
+    [
+      '{"a":1,"$litebus":{"a":["class A",["class A",["class A",["class A","class A"]]]]}}',
+      'at most 4 types in $litebus for message.a',
+    ],
+    ['{"a":"aGk=","$litebus":{"a":"class Bytes.Float32Array"}}', 'message.a, found a value that is no'],
     ['{"a":1,"$litebus":null}', 'a type or an object in $litebus for message,'],
   ])('is refused with the name of the field whose note is malformed: %#', (text, sentence) => {
     expect(() => read(text)).toThrow(sentence)
@@ -223,6 +236,27 @@ describe('a stand-in', () => {
       1: 'Date',
     })
   })
+})
+
+test('the instances in a list share one description, whichever of their fields are null', () => {
+  class Visit {
+    at: Date | null = null
+    save() {}
+  }
+  const rows = [new Visit(), Object.assign(new Visit(), { at })]
+  expect(encodeValue(rows, { describesMembers: true }).notes).toEqual({
+    '*': ['fields Visit', { at: 'Date', $original: { $lacks: '["save"]' } }],
+  })
+})
+
+test('a hidden member that leads back to its holder, or to a request, is not stored', () => {
+  const value = { id: 1 }
+  Object.defineProperties(value, { owner: { value: { value } }, config: { value: { key: 'secret' } } })
+  const { text, notes } = encodeValue(value, { describesMembers: true })
+  const copy = reviveValue(JSON.parse(text), notes) as Record<string, Record<string, unknown>>
+  expect(JSON.stringify(notes)).not.toContain('secret')
+  for (const name of ['owner', 'config'])
+    expect(() => copy[name]?.['key']).toThrow('a hidden part of a library')
 })
 
 test('a list of a driver keeps its members, or throws for them', () => {

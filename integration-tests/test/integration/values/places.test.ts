@@ -20,7 +20,7 @@ const [plain, timer, go, state] = [
 const opened = defineContract<{ key: string; value: unknown }>({ name: 'opened', version: 1 })
 const asked = defineContract<string>({ name: 'asked', version: 1 })
 
-const unstorable = fc.constantFrom<unknown>(new Response(), () => 1, Symbol('s'), /a/, new Float32Array(1))
+const unstorable = fc.constantFrom<unknown>(new Response(), () => 1, Symbol('s'), /a/, new WeakMap())
 const cases = storageKinds.flatMap((kind) => [
   [kind, 'clear', {}] as const,
   [kind, 'encrypted', { encryption }] as const,

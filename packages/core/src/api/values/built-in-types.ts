@@ -16,7 +16,26 @@ const temporalTypes = [
   'Duration',
 ]
 
+const typedArrays = [
+  'Int8Array',
+  'Uint8ClampedArray',
+  'Int16Array',
+  'Uint16Array',
+  'Int32Array',
+  'Uint32Array',
+  'Float16Array',
+  'Float32Array',
+  'Float64Array',
+  'BigInt64Array',
+  'BigUint64Array',
+]
+
+/** The note of these types names a class, since release 3.0 then reads a stand-in, where it would refuse the whole value for a new type. */
+const bytesNote = 'class Bytes.'
+
 interface BuiltInType {
+  /** Its type in notes, if that is not its name. */
+  readonly note?: string
   /** The content to store, which is encoded in turn. */
   readonly write: (value: never) => unknown
   /** Throws if the content does not fit. */
@@ -28,11 +47,14 @@ const integer = new RegExp(`^-?\\d{1,${String(maxBigintDigits)}}$`, 'u')
 const invalidDate = 'Invalid Date'
 
 const toJson = (value: { toJSON(): string }): string => value.toJSON()
-const toBase64 = (bytes: Uint8Array): string =>
+const toBase64 = (bytes: ArrayBufferView): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')
 const toBytes = (content: unknown): Buffer => Buffer.from(textOf(content, /^[A-Za-z\d+/]*={0,2}$/u), 'base64')
 
-/** By their names in notes. */
+/** A new buffer, since `Buffer.from` may return a part of a shared one. */
+const toArrayBuffer = (content: unknown): ArrayBuffer => new Uint8Array(toBytes(content)).buffer
+
+/** By their names. */
 export const builtInTypes: ReadonlyMap<string, BuiltInType> = new Map<string, BuiltInType>([
   [
     'Date',
@@ -45,6 +67,22 @@ export const builtInTypes: ReadonlyMap<string, BuiltInType> = new Map<string, Bu
   ['number', { write: String, read: (content) => Number(textOf(content, /^(?:NaN|-?Infinity)$/u)) }],
   ['Buffer', { write: toBase64, read: toBytes }],
   ['Uint8Array', { write: toBase64, read: (content) => new Uint8Array(toBytes(content)) }],
+  [
+    'ArrayBuffer',
+    {
+      note: `${bytesNote}ArrayBuffer`,
+      write: (buffer: ArrayBuffer) => toBase64(new Uint8Array(buffer)),
+      read: toArrayBuffer,
+    },
+  ],
+  ...['DataView', ...typedArrays].map((name): [string, BuiltInType] => [
+    name,
+    {
+      note: `${bytesNote}${name}`,
+      write: toBase64,
+      read: (content) => new (Reflect.get(globalThis, name) as DataViewConstructor)(toArrayBuffer(content)),
+    },
+  ]),
   ['URL', { write: toJson, read: (content) => new URL(textOf(content)) }],
   ['Set', { write: (set: Set<unknown>) => [...set], read: (content) => new Set(listOf(content)) }],
   [
@@ -59,6 +97,11 @@ export const builtInTypes: ReadonlyMap<string, BuiltInType> = new Map<string, Bu
     { write: toJson, read: (content) => temporalType(name).from(textOf(content)) },
   ]),
 ])
+
+/** By their types in notes. */
+export const notedTypes: ReadonlyMap<string, BuiltInType> = new Map(
+  builtInTypes.entries().map(([name, type]) => [type.note ?? name, type]),
+)
 
 /** The name in {@link builtInTypes} for an object of any realm. A subclass with methods of its own is another type. */
 export function builtInTypeOf(value: object): string | undefined {

@@ -21,7 +21,7 @@ export function encodeStepValue<TTransaction>(
   canRollBack: boolean,
 ): Pick<StepRecord, 'value' | 'valueTypes'> {
   const room = log.roomFor(name)
-  const { text, notes, bytes, skipped } = encodeJobValue(value, Math.min(maxValueBytes, room), true)
+  const { text, notes, bytes, skipped } = encodeJobValue(value, Math.min(maxValueBytes, room))
   if (skipped !== undefined) {
     const found = room < maxValueBytes ? `${skipped}, which is the room left in all steps` : skipped
     const reason = skipFault(`a value of the step "${name}"`, found)
