@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { validateNow } from '../src/api/contracts/contract-registry.ts'
 import { errorText } from '../src/policies/error-text.ts'
-import { encodePayload } from '../src/api/payloads/encode-payload.ts'
+import { encodePayload, type PayloadForms } from '../src/api/payloads/encode-payload.ts'
 import { encodeValue } from '../src/api/values/encode-value.ts'
 import { defineContract } from '../src/index.ts'
 
@@ -57,11 +57,14 @@ test('the check that a schema restores dates does not format the path of each', 
   expect(growth).toBeLessThan(15)
 })
 
-test('a schema that does not say what it reads is called once, with the payload itself', () => {
-  const parse = jest.fn(() => deepList(500, {}))
-  const payload = deepList(500, { secret: 1 })
-  expect(() => encodePayload(contractOf(parse), payload)).toThrow('to say whether it reads')
-  expect(parse).toHaveBeenCalledTimes(1)
+test('a schema that does not say what it reads is called no more often for more rows', () => {
+  const callsFor = (size: number) => {
+    const parse = jest.fn(() => deepList(size, {}))
+    const { body } = encodePayload(contractOf(parse), deepList(size, { secret: 1 })) as PayloadForms
+    expect(Buffer.from(body).toString()).not.toContain('secret')
+    return parse.mock.calls.length
+  }
+  expect(callsFor(500)).toBe(callsFor(5))
 })
 
 // The steps of a regular expression cannot be counted. A search from each quote would take hours for this text.

@@ -190,10 +190,10 @@ describe('a stored payload', () => {
     ['a field of any type', z.object({ id: z.any().default(() => randomUUID()) }), {}, { id: uuid }],
     ['a date', z.object({ at: z.coerce.date().default(() => new Date()) }), {}, { at: expect.any(String) }],
     [
-      'a constant that would need notes beside it',
+      'a constant that needs notes beside it',
       withId.extend({ count: z.bigint().default(1n), tags: z.set(z.string()).default(new Set()) }),
       {},
-      { id: uuid },
+      { id: uuid, count: 1n, tags: new Set() },
     ],
     ['a transform that renames it', withId.transform(({ id }) => ({ paymentId: id })), {}, { id: uuid }],
     ['z.date()', z.object({ at: z.date().default(() => new Date()) }), {}, { at: expect.any(Date) }],
@@ -224,7 +224,7 @@ describe('a stored payload', () => {
           .default(() => randomUUID()),
       }),
     ],
-    ['message.at', z.object({ at: z.string().transform(Number).default(Date.now) })],
+    ['message.at', z.object({ at: z.string().transform(Number).default(Math.random) })],
     ['message.id', z.union([withId, withId.extend({ b: z.int() })]).transform(({ id }) => ({ key: id }))],
     ['message.id', type({ id: type.string.default(() => randomUUID()) }).pipe(({ id }) => ({ key: id }))],
   ])('is refused if each reader would generate another %s', async (path, schema) => {
@@ -256,9 +256,8 @@ describe('a stored payload', () => {
   it.each<[string, Schema]>([
     ['z.preprocess', z.preprocess((one) => one, user)],
     ['a schema of another library', handWritten],
-  ])('is refused if %s drops a field that it may have read', async (_, schema) => {
-    await expect(stored(schema, row)).rejects.toThrow('to say whether it reads message.passwordHash')
-    expect(await stored(schema, { id: '7' })).toEqual({ id: '7' })
+  ])('lacks a field without which %s gives the same result', async (_, schema) => {
+    expect(await stored(schema, row)).toEqual({ id: '7' })
   })
 
   it('is taken at the call, also with an asynchronous schema', async () => {

@@ -66,7 +66,12 @@ function ofZod(z: typeof zod): Case[] {
       { a: id },
     ],
     ['a default before a transform', z.object({ id: generated.transform(hide) }), {}, uuid],
-    ['a default that is not asked', z.object({ id: z.string().optional().transform(hide) }), {}, {}],
+    [
+      'an omitted field that becomes a value which it refuses',
+      z.object({ id: z.number().optional().transform(hide) }),
+      {},
+      {},
+    ],
   ]
 }
 

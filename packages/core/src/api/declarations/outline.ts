@@ -17,9 +17,7 @@ export interface Default {
   readonly make: () => unknown
   /** For a default that bypasses validation: the node that has to return it unchanged if it is stored. */
   readonly bypasses?: object
-  /** Whether it replaces any invalid value, as `catch` does. A constant one is not stored. */
-  readonly isFallback?: boolean
-  /** Whether `make` only shows if the default varies. The value to store is then taken from the schema's result. */
+  /** Whether `make` shows the default in another form. The value to store is then taken from the schema's result. */
   readonly isSample?: boolean
 }
 
@@ -34,8 +32,13 @@ export interface Outline {
   readonly converts?: boolean
   /** `all` accepts any members. `unknown` is code that may read any of them. */
   readonly reads?: 'all' | 'unknown' | undefined
-  /** Whether its result may keep fields that it does not name. */
-  readonly mayKeep?: boolean
+  /**
+   * Set if it may read fields that it does not name. `possible` means that its description may be incomplete, and `passed` that its
+   * library passes such fields on to transforms.
+   */
+  readonly others?: 'possible' | 'passed' | undefined
+  /** Whether it has a default for `null`. */
+  readonly fillsNull?: boolean
   /** The only values that it accepts. */
   readonly literals?: readonly unknown[] | undefined
   /** `null` if it accepts an omitted field without asking its inner node. */

@@ -20,22 +20,26 @@ export interface ValibotNode {
   readonly getter?: (input: unknown) => object
 }
 
-const scalars = /^(?:string|number|bigint|boolean|symbol|date|null|undefined|void|never|nan|picklist|enum)$/u
+const scalars = /^(?:string|number|bigint|boolean|symbol|date|null|undefined|void|never|nan)$/u
 const optionals = /^(?:optional|exact_optional|nullish|undefinedable)$/u
 
 /** The outline of a node. `resultForNothing` validates `undefined` with it. */
 export function outlineOfValibot(node: ValibotNode, resultForNothing: () => unknown): Outline {
   const outline = withoutFallback(node)
   if (!('fallback' in node) || outline.default !== undefined) return outline
-  return { ...outline, converts: true, default: { make: resultForNothing, bypasses: node, isFallback: true } }
+  return { ...outline, converts: true, default: { make: resultForNothing, bypasses: node } }
 }
 
 function withoutFallback(node: ValibotNode): Outline {
   const { type, pipe, wrapped, options, getter } = node
   if (pipe !== undefined) {
     const [first, second] = pipe
+    const takesAnything = /^(?:any|unknown)$/u.test(first.type) && !first.pipe
     // Nothing reads the value before the second node does.
-    const isTransparent = /^(?:any|unknown)$/u.test(first.type) && !first.pipe && second?.kind === 'schema'
+    const isTransparent = takesAnything && second?.kind === 'schema'
+    const later = takesAnything && !isTransparent && pipe.slice(1).find(({ kind }) => kind === 'schema')
+    // This is the counterpart of `z.preprocess`.
+    if (later) return { ...unknownCode, inner: [later] }
     return {
       inner: [isTransparent ? second : first],
       converts: pipe
@@ -45,7 +49,11 @@ function withoutFallback(node: ValibotNode): Outline {
   }
   if (scalars.test(type)) return {}
   if (type === 'literal') return { literals: [node.literal] }
-  if (wrapped !== undefined) return { inner: [wrapped], default: defaultOf(node) }
+  if (type === 'picklist' || type === 'enum') return { literals: options }
+  if (wrapped !== undefined) {
+    const fillsNull = /^null(?:able|ish)$/u.test(type) && node.default !== undefined
+    return { inner: [wrapped], default: defaultOf(node), fillsNull }
+  }
   if (options !== undefined) return { inner: options }
   if (getter !== undefined) return node.async === true ? unknownCode : { innerFor: getter }
   const shape = shapeOf(node)

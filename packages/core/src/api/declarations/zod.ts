@@ -21,6 +21,7 @@ interface Definition {
   readonly effect?: { readonly type: string }
   readonly checks?: readonly { readonly kind?: string; readonly _zod?: { def: { check: string } } }[]
   readonly values?: readonly unknown[]
+  readonly entries?: Readonly<Record<string, unknown>>
   readonly value?: unknown
   readonly defaultValue?: unknown
   readonly getter?: () => ZodNode
@@ -38,10 +39,12 @@ interface Definition {
 }
 
 const scalars =
-  /^(?:string|number|int|bigint|boolean|symbol|date|null|undefined|void|never|nan|(?:native)?enum|template_literal)$/u
+  /^(?:string|number|int|bigint|boolean|symbol|date|null|undefined|void|never|nan|nativeenum|template_literal)$/u
 const rewritingChecks = /^(?:overwrite|trim|toLowerCase|toUpperCase)$/u
 
 const definitionOf = (node: ZodNode): Definition => node._zod?.def ?? node._def ?? {}
+
+const takesAnything = (node: ZodNode): boolean => /^(?:any|unknown)$/u.test(typeOf(node))
 
 function typeOf(node: ZodNode): string {
   const { typeName, type } = definitionOf(node)
@@ -55,6 +58,7 @@ export function outlineOfZod(node: ZodNode, resultForNothing: () => unknown): Ou
   const common = { converts: converts === true }
   const shape = shapeOf(def, type)
   if (shape !== undefined) return { ...common, shape }
+  if (type === 'enum') return { ...common, literals: def.values ?? Object.values(def.entries ?? {}) }
   if (scalars.test(type)) return common
   if (type === 'literal') return { ...common, literals: def.values ?? [def.value] }
   if (type === 'transform') return unknownCode
@@ -71,7 +75,7 @@ export function outlineOfZod(node: ZodNode, resultForNothing: () => unknown): Ou
     return {
       inner,
       converts: true,
-      default: type === 'catch' ? { make: resultForNothing, bypasses: node, isFallback: true } : undefined,
+      default: type === 'catch' ? { make: resultForNothing, bypasses: wrapped ?? node } : undefined,
     }
   if (type === 'optional' && isZod3) return { inner, default: null }
   if (type !== 'default' && type !== 'prefault') return { ...common, inner }
@@ -107,10 +111,13 @@ function shapeOf(def: Definition, type: string): Shape | undefined {
 }
 
 function outlineOfPipe(first: ZodNode, second: ZodNode, isCodec: boolean): Outline {
-  // This is `z.preprocess`.
-  if (typeOf(first) === 'transform') return { ...unknownCode, inner: [second] }
-  const { checks = [] } = definitionOf(first)
+  const { checks = [], schema, in: source = schema, out, effect } = definitionOf(first)
+  const transformsAnything =
+    source && takesAnything(source) && (out ? typeOf(out) : effect?.type) === 'transform'
+  // This is `z.preprocess`, or the same written as a pipe.
+  if (typeOf(first) === 'transform' || (transformsAnything && typeOf(second) !== 'transform'))
+    return { ...unknownCode, inner: [second] }
   // Nothing reads the value before the second node does.
-  const isTransparent = !isCodec && /^(?:any|unknown)$/u.test(typeOf(first)) && checks.length === 0
+  const isTransparent = !isCodec && takesAnything(first) && checks.length === 0
   return { inner: [isTransparent && typeOf(second) !== 'transform' ? second : first], converts: true }
 }
