@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import pg from 'pg'
 import { DataTypes, Sequelize } from 'sequelize'
 import { z } from 'zod'
@@ -30,6 +30,13 @@ class Card {
 
 test.each<[string, Schema, () => object, boolean, object]>([
   ['a row to a loose schema', z.looseObject(fields), user, false, {}],
+  [
+    'a row of an earlier step to a schema that ignores its masked field',
+    z.object(fields),
+    () => new Card(),
+    true,
+    {},
+  ],
   ['a row of an earlier step to an optional field', z.object(fields), user, true, {}],
   [
     'a masked field to a loose schema',
@@ -55,4 +62,16 @@ test.each<[string, Schema, () => object, boolean, object]>([
   await using bus = await createTestBus({ logger, onError: () => undefined, handlers })
   await bus.deliver(start, null)
   expect(seen).toEqual([{ id: 1, email: 'a', ...others }])
+})
+
+test('the schema of a result may describe what toJSON makes of a row', async () => {
+  const result = z.object({ number: z.string(), since: z.iso.datetime() })
+  const contract = defineJob({ name: 'card', version: 1, result })
+  const handlers = [defineHandler({ contract, handle: () => new Card() as never })]
+  await using bus = await createTestBus({ logger, handlers })
+  const { id } = await bus.deliver<unknown>(contract, null)
+  expect(await bus.jobOf(contract, id).status()).toEqual({
+    state: 'succeeded',
+    result: result.parse(new Card().toJSON()),
+  })
 })

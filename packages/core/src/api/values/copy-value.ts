@@ -4,8 +4,9 @@ import { storedOf } from './stand-in.ts'
 
 /** Copies the plain data, dates and collections of a value. Other instances are shared. `copies` gets the copy of each plain object. */
 export function copyOf(value: unknown, copies = new Map<unknown, unknown>()): unknown {
-  if (!isObject(value) || storedOf(value) !== undefined || copies.has(value))
-    return copies.get(value) ?? value
+  if (!isObject(value) || storedOf(value) !== undefined) return value
+  const known = copies.get(value)
+  if (known !== undefined) return known
   if (!isData(value)) {
     const type = builtInTypeOf(value)
     if (type === 'Date') return new Date(Number(value))
@@ -14,8 +15,14 @@ export function copyOf(value: unknown, copies = new Map<unknown, unknown>()): un
     const items = Array.from(value as Iterable<unknown>, (item) => copyOf(item, copies))
     return type === 'Set' ? new Set(items) : new Map(items as [unknown, unknown][])
   }
+  if (Array.isArray(value)) {
+    const list: unknown[] = []
+    copies.set(value, list)
+    for (const item of value) list.push(copyOf(item, copies))
+    return list
+  }
   const prototype = Reflect.getPrototypeOf(value)
-  const copy = (Array.isArray(value) ? new Array(value.length) : Object.create(prototype)) as Fields
+  const copy = (prototype === Object.prototype ? {} : Object.create(prototype)) as Fields
   copies.set(value, copy)
   for (const key of Object.keys(value)) setField(copy, key, copyOf(value[key], copies))
   return copy
