@@ -107,7 +107,10 @@ const ofValibot = builder<v.GenericSchema>({
   time: v.optional(v.number(), now),
   object: v.object,
   renaming: ({ text = v.never(), ...fields }) =>
-    v.pipe(v.object({ ...fields, old_text: text }), v.transform(rename)),
+    v.pipe(
+      v.object({ ...fields, old_text: text }),
+      v.transform((one) => rename(one)),
+    ),
   list: v.array,
 })
 
@@ -138,7 +141,7 @@ const ofEffect = builder<S.Top>({
   list: S.Array,
 })
 
-const ofYup = builder<yup.Schema>({
+const ofYup = builder<yup.Schema<unknown, yup.AnyObject, unknown, yup.Flags>>({
   text: yup.string().required(),
   date: yup.date().required(),
   numeric: yup.number().required(),

@@ -1,5 +1,5 @@
 /* Loads the same orders with each supported ORM, and lists what programs read of them. */
-import { EntitySchema as MikroSchema, MikroORM, type Collection } from '@mikro-orm/postgresql'
+import { EntitySchema as MikroSchema, MikroORM, QueryOrder, type Collection } from '@mikro-orm/postgresql'
 import { PrismaPg } from '@prisma/adapter-pg'
 import { drizzle } from 'drizzle-orm/node-postgres'
 import { bigint, integer, pgTable, timestamp } from 'drizzle-orm/pg-core'
@@ -71,7 +71,9 @@ export function rowCases(connect: () => string, scope: AsyncDisposableStack): Re
     let opened: Promise<{ library: T }> | undefined
     const start = async () => {
       const library = await open(connect())
-      scope.defer(async () => void (await close(library)))
+      scope.defer(async () => {
+        await close(library)
+      })
       return { library }
     }
     return () => (opened ??= start())
@@ -157,7 +159,7 @@ export function rowCases(connect: () => string, scope: AsyncDisposableStack): Re
     ),
     ...readsOf(
       'Prisma',
-      loaded(prisma, (one) => one.$queryRawUnsafe(select) as PromiseLike<Row[]>),
+      loaded(prisma, (one) => one.$queryRawUnsafe<Row[]>(select)),
       [...ofRows, ['a decimal', (rows) => rows.map((row) => Number(member(row, 'price')))]],
     ),
     ...readsOf(
@@ -184,7 +186,7 @@ export function rowCases(connect: () => string, scope: AsyncDisposableStack): Re
     ),
     ...readsOf(
       'MikroORM',
-      loaded(mikro, ({ em }) => em.fork().findAll(Order, { orderBy: { id: 1 } })),
+      loaded(mikro, ({ em }) => em.fork().findAll(Order, { orderBy: { id: QueryOrder.ASC } })),
       [
         ...ofRows,
         ['a relation that is null', ([, order]) => order?.customer],
@@ -197,7 +199,9 @@ export function rowCases(connect: () => string, scope: AsyncDisposableStack): Re
       loaded(
         mikro,
         ({ em }) =>
-          em.fork().findAll(Order, { populate: ['customer'], orderBy: { id: 1 } }) as Promise<Order[]>,
+          em.fork().findAll(Order, { populate: ['customer'], orderBy: { id: QueryOrder.ASC } }) as Promise<
+            Order[]
+          >,
       ),
       [...ofCustomer, hiddenColumn],
     ),
@@ -222,6 +226,7 @@ function openSequelize(url: string): Sequelize {
 
 function openTypeOrm(url: string): Promise<DataSource> {
   const id = { type: 'integer', primary: true } as const
+  /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment -- TypeORM declares its options as a class */
   const entities = [
     new EntitySchema<Customer>({
       name: 'Customer',
@@ -238,10 +243,11 @@ function openTypeOrm(url: string): Promise<DataSource> {
       },
     }),
   ]
+  /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
   return new DataSource({ type: 'postgres', url, driver: pg, entities }).initialize()
 }
 
-function openMikroOrm(clientUrl: string): Promise<MikroORM> {
+function openMikroOrm(clientUrl: string) {
   const id = { type: 'number', primary: true } as const
   const entities = [
     new MikroSchema({

@@ -6,7 +6,7 @@ import { builders, plansWithPayloads } from '../../support/schemas/generated-sch
 test.each(builders)(
   'each attempt gets the result of a generated schema of %s, and no ignored field is stored',
   async (_, build) => {
-    const property = fc.asyncProperty(plansWithPayloads, async ([plan, payload]) => {
+    const property = fc.property(plansWithPayloads, async ([plan, payload]) => {
       const { found, expected } = await deliver(build(plan), payload)
       expect(found).toEqual(expected)
     })

@@ -55,7 +55,7 @@ test.each<[string, Schema, () => object, boolean, object]>([
       contract: start,
       async handle(_message, { step }) {
         const row = isStored ? await step('load', load) : load()
-        await step('announce', async ({ send }) => void (await send(welcome, row)))
+        await step('announce', ({ send }) => send(welcome, row))
       },
     }),
   ]

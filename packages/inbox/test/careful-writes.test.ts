@@ -31,7 +31,7 @@ describe('a writer that requires a transaction', () => {
 
 const lost = [
   ['a function', { send: () => 1 }, 'message.send: a function'],
-  ['a buffer', { image: new ArrayBuffer(2) }, 'message.image: an instance of ArrayBuffer'],
+  ['a blob', { image: new Blob(['a']) }, 'message.image: an instance of Blob'],
   ['a file', { upload: new File(['secret'], 'a.txt') }, 'message.upload: an instance of File'],
   ['a huge integer', [10n ** 10_000n], 'message[0]: a bigint of more than 10000 digits'],
   ['a value under a key that may be personal data', { 'ann@example.org': Symbol() }, 'message.*: a symbol'],
