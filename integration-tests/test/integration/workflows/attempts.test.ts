@@ -1,14 +1,72 @@
+import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
-import { defineWorkflow, isStepError } from '@litebus/bus'
-import { defineJob, defineHandler, defineTransactionalHandler, postpone } from '@litebus/core'
+import { createBus, defineWorkflow, isStepError } from '@litebus/bus'
+import {
+  defineJob,
+  defineHandler,
+  defineTransactionalHandler,
+  postpone,
+  reject,
+  retry,
+  silentLogger as logger,
+} from '@litebus/core'
 import { executionOf } from '@litebus/core/internal'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import { hour, open, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
-import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const codeOf = (error: unknown) => (isStepError(error) ? error.code : String(error))
 
 describe.each(storageKinds)('in %s', (kind) => {
+  it.each([
+    ['retry', 'shipped'],
+    ['reject', 'CARRIER_FAILED'],
+  ] as const)('a step that returns %s when a stop aborts it ends as %s', async (returned, result) => {
+    await using data = await testStorage(kind)
+    const started = Promise.withResolvers<void>()
+    const instance = (ship: (step: { readonly signal: AbortSignal }) => unknown) =>
+      createBus({
+        storage: data.open(),
+        logger,
+        worker: { graceMs: 1 },
+        handlers: [workflow(({ step }) => step('ship', ship, { maxAttempts: 1 }).catch(codeOf))],
+      })
+    await using first = instance(async ({ signal }) => {
+      started.resolve()
+      await once(signal, 'abort')
+      return { retry, reject }[returned]({ code: 'CARRIER_FAILED' })
+    })
+    await first.start()
+    const { id } = await first.send(parent, 1)
+    await started.promise
+    await first.stop()
+    await using second = instance(() => 'shipped')
+    await second.drain()
+    expect(await second.jobOf(parent, id).status()).toEqual(succeeded(result))
+  })
+
+  it('a step that postpones without a time backs off further each time, and uses no attempt', async () => {
+    const calls: { at: number; attempt: number }[] = []
+    const backoff = { initialDelayMs: 10_000, maxDelayMs: 100 * hour, jitter: 'none' } as const
+    await using service = await open(kind, ({ step }) =>
+      step(
+        'call',
+        ({ attempt }) => {
+          const count = calls.push({ at: service.bus.now().getTime(), attempt })
+          return count > 14 ? 'done' : postpone({ afterMs: count === 3 ? 10_000 : Number.NaN })
+        },
+        { backoff },
+      ),
+    )
+    await service.start()
+    await service.bus.advance(24 * hour)
+    const gaps = calls
+      .slice(1)
+      .map(({ at }, n) => Math.round(Math.log2((at - Number(calls[n]?.at)) / 10_000)))
+    expect(gaps.map(Math.abs)).toEqual([0, 1, 0, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])
+    expect(new Set(calls.map(({ attempt }) => attempt))).toEqual(new Set([1]))
+  })
+
   it.each([
     [{ maxAttempts: 1 }, [1, 1], 'paid'],
     [{ maxAttempts: 1, storeAttemptFirst: true }, [1], 'ATTEMPT_INTERRUPTED'],

@@ -65,6 +65,8 @@ export interface StepAttempt {
   readonly endedAt?: number | undefined
   /** Absent if it has finished or postponed the step. */
   readonly failureCode?: string | undefined
+  /** How often the step has so far been postponed without a time, and so by its backoff. Absent for 0. */
+  readonly extraRuns?: number | undefined
   /** Set if its failure was an outage of a dependency. */
   readonly isOutage?: boolean | undefined
   /** Set if it ran in a transaction that was rolled back. Packages from before release 1.4 do not record this. */
