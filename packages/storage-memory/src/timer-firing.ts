@@ -1,7 +1,9 @@
 /* What firing does to one timer. */
+import type { Clock } from '@litebus/core'
 import { bodyDigest, type FireOptions, type NewMessage, type UnstartedRow } from '@litebus/core/adapter'
 import { defaultGroup, mergeTick } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
+import type { Row } from './row.ts'
 import type { Timer, TimerTable } from './timer-table.ts'
 import type { OpenTransaction } from './transaction.ts'
 
@@ -14,6 +16,8 @@ interface Taking extends FireOptions {
 interface Firing {
   /** See `TimerStore.findUnstarted`. */
   readonly findUnstarted: (rowIds: readonly string[]) => UnstartedRow[]
+  /** See `TimerStore.isUnderWay`. */
+  readonly isUnderWay: (rowIds: readonly string[]) => boolean
   /** Marks a timer as fired, or advances its series. Returns the message to append. */
   readonly take: (
     timer: Timer & { readonly name: string; readonly message: NewMessage },
@@ -24,7 +28,7 @@ interface Firing {
 }
 
 /** Creates the steps of a firing on the timers of one inbox. */
-export function createFiring(state: AxisState, table: TimerTable): Firing {
+export function createFiring(state: AxisState, table: TimerTable, clock: Clock): Firing {
   const { timers } = table
   const findUnstarted = (rowIds: readonly string[]): UnstartedRow[] =>
     rowIds.flatMap((id) => {
@@ -32,6 +36,15 @@ export function createFiring(state: AxisState, table: TimerTable): Firing {
       return row?.place === 'queue' && row.attempts === 0 && row.wasReleased !== true
         ? { id, group: row.message.group ?? defaultGroup }
         : []
+    })
+  const hasBegun = ({ attempts, steps, wasReleased = false, dueAt }: Row): boolean =>
+    attempts > 0 || steps !== undefined || (wasReleased && dueAt > clock.now())
+  const isUnderWay = (rowIds: readonly string[]): boolean =>
+    rowIds.some((id) => {
+      const row = state.byId.get(id)
+      if (row?.place !== 'queue') return false
+      const first = state.laneOf(row)?.rows[0] ?? row
+      return hasBegun(row) || (first.message.contractName === row.message.contractName && hasBegun(first))
     })
   const hasPayloadOf = (rowId: string, { body, contractVersion }: NewMessage): boolean => {
     const row = state.byId.get(rowId)?.message
@@ -53,10 +66,13 @@ export function createFiring(state: AxisState, table: TimerTable): Firing {
       dueAt,
       message: due,
       isOwed = false,
+      waitsForUnstarted = false,
       merges = false,
     } = tickOf({ ...series, key, message, dueAt: timer.at })
     const maySkip = series.skipsOverlap === true && !isOwed
-    const tick = maySkip && timer.tickIds?.some(table.isQueued) === true ? undefined : due
+    const { tickIds: previous = [] } = timer
+    const isSkipped = maySkip && (waitsForUnstarted ? isUnderWay(previous) : previous.some(table.isQueued))
+    const tick = isSkipped ? undefined : due
     const equal = merges ? timer.tickIds?.filter((id) => hasPayloadOf(id, message)) : undefined
     const merged = tick && mergeTick(rowsOf(tick), findUnstarted(equal ?? []), onMerge)
     const tickIds = merged?.rowIds ?? timer.tickIds
@@ -65,5 +81,5 @@ export function createFiring(state: AxisState, table: TimerTable): Firing {
     tickRows.set(tick.id, merged.rows)
     return tick
   }
-  return { findUnstarted, take }
+  return { findUnstarted, isUnderWay, take }
 }

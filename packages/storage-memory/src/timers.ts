@@ -164,7 +164,7 @@ export function createMemoryTimers(
       calls.write(rerunMark.id, answer, transaction)
     return answer.found
   }
-  const { take, findUnstarted } = createFiring(state, table)
+  const { take, findUnstarted, isUnderWay } = createFiring(state, table, clock)
   /** The committed timers, followed by the triggers that cannot be merged yet. */
   const stored = (): (readonly [string, Timer])[] => {
     triggers.merge()
@@ -329,6 +329,7 @@ export function createMemoryTimers(
           )
         return [timer.message.id]
       }),
+    isUnderWay: (rowIds) => Promise.resolve(isUnderWay(rowIds)),
     findUnstarted: (rowIds) => Promise.resolve(findUnstarted(rowIds)),
     countPending() {
       const counts = new Map<string, number>()

@@ -1,6 +1,6 @@
 /* What the ticks of schedules and recurring timers do while an earlier one has not ended. */
 import { randomUUID } from 'node:crypto'
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
 import { defineContract, defineHandler, postpone, reject, silentLogger as logger } from '@litebus/core'
@@ -49,6 +49,49 @@ describe.each(storageKinds)('in %s', (kind) => {
 
     it('overlap if that is allowed', async () => {
       expect(await runsOf({ overlap: 'allow' })).toEqual([0, 1, 0])
+    })
+
+    /** Runs an hourly series with `missed: 'all'` and `overlap: 'skip'` whose first tick is held for four hours. */
+    const afterHold = async (hold: 'delayed' | 'released', firstTakesMs: number): Promise<number> => {
+      await using scope = new AsyncDisposableStack()
+      const ids = new Set<string>()
+      const handler = defineHandler({
+        contract: job,
+        handle: (_, { messageId }) =>
+          ids.size === 0 && ids.add(messageId)
+            ? postpone({ afterMs: firstTakesMs })
+            : void ids.add(messageId),
+      })
+      const first = (new Date().getUTCHours() + 2) % 24
+      const hours = [0, 1, 2, 3, 4, 5].map((n) => (first + n) % 24)
+      const series = { cron: `0 ${hours.join()} * * *`, missed: 'all', overlap: 'skip' } as const
+      const schedules = source === 'schedule' ? [{ contract: job, message: () => '', ...series }] : []
+      const data = scope.use(await testStorage(kind)).forTestBus()
+      const bus = scope.use(await createTestBus({ ...data, handlers: [handler], schedules, logger }))
+      if (source !== 'schedule') await bus.scheduleRecurring(job, '', { key: 'k', ...series })
+      // The worker gets no rows, as in a pause or behind a backlog.
+      const { inbox } = bus.storage
+      const lease = inbox.lease.bind(inbox)
+      const held = jest.spyOn(inbox, 'lease').mockImplementation(async (request) => {
+        const { envelopes } = hold === 'released' ? await lease(request) : { envelopes: [] }
+        await inbox.release(envelopes.map((one) => one.lease))
+        return { envelopes: [], parked: 0, more: false }
+      })
+      await bus.advance(5.5 * hour - (bus.now().getTime() % hour))
+      held.mockRestore()
+      await bus.advance(8 * hour)
+      return ids.size
+    }
+
+    it.each(['delayed', 'released'] as const)(
+      "with missed: 'all' are not omitted behind one that was %s without a start",
+      async (hold) => {
+        expect(await afterHold(hold, 0)).toBe(6)
+      },
+    )
+
+    it("with missed: 'all' are omitted while any earlier one is running", async () => {
+      expect(await afterHold('delayed', hour)).toBe(5)
     })
   })
 

@@ -183,7 +183,7 @@ it('counts all workflows that are held for one reason, and lists each as held', 
 it.each([
   { scope: { contract: job.name, publishing: 'continue' }, overlap: 'allow', warns: true },
   { scope: { group: 'default' }, overlap: 'allow', warns: true },
-  { scope: { group: 'default' }, overlap: 'skip', warns: false },
+  { scope: { group: 'default' }, overlap: 'skip', warns: true },
   { scope: { contract: parent.name, publishing: 'continue' }, overlap: 'allow', warns: false },
 ] as const)('warns of the ticks that a pause collects: %j', async ({ scope, overlap, warns }) => {
   await using service = await inMemory({

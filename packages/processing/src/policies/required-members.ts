@@ -142,6 +142,7 @@ export const storageMembers: Members<{
     hasKey: true,
     countPending: true,
     findUnstarted: true,
+    isUnderWay: true,
     prune: true,
     advance: true,
   },

@@ -10,6 +10,7 @@ import { State } from '../schema/tables.ts'
 import { literal, nameOf, now, unionOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, nameOrNull, text, type Read } from '../sql/rows.ts'
+import { findUnderWay } from './ticks-under-way.ts'
 import { decoded, type Timer, type TimerDocument } from './timer-document.ts'
 import {
   orderedShares,
@@ -95,9 +96,14 @@ export function createFire(context: Context): TimerStore['fire'] {
       )
       .filter(({ timer }) => timer.series === undefined || options.tickOf !== undefined)
       .sort((a, b) => a.timer.at - b.timer.at || a.timer.setAt - b.timer.setAt)
+    const skipping = due.flatMap(({ timer }) =>
+      timer.series?.skipsOverlap === true ? (timer.tickIds ?? []) : [],
+    )
+    const underWay = await findUnderWay(unit.read, t, skipping.filter(states.isQueued))
     const tickRows = new Map<string, readonly NewMessage[]>()
     const messages = due.flatMap(
-      ({ name, doc, timer }) => take(doc, timer, { name, time, rowsOf, states, tickRows, ...options }) ?? [],
+      ({ name, doc, timer }) =>
+        take(doc, timer, { name, time, rowsOf, states, underWay, tickRows, ...options }) ?? [],
     )
     ;(await savingOf(context, documents)).forEach(unit.own.defer)
     await appendTimers(messages, {
@@ -135,13 +141,15 @@ interface Taking extends FireOptions {
   readonly time: number
   readonly rowsOf: RowsOf
   readonly states: RowStates
+  /** The rows of previous ticks for which `TimerStore.isUnderWay` holds. */
+  readonly underWay: ReadonlySet<string>
   /** Collects the rows of the ticks, for `appendTimers`. */
   readonly tickRows: Map<string, readonly NewMessage[]>
 }
 
 /** Marks a timer as fired, or advances its series. Returns the message to append, unless a tick is skipped. */
 function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | undefined {
-  const { name, time, rowsOf, states, tickRows, tickOf, onMerge, isCancellable = false } = taking
+  const { name, time, rowsOf, states, underWay, tickRows, tickOf, onMerge, isCancellable = false } = taking
   const { key, series } = timer
   // `startTimers` finds the document by the first part of this id.
   const firingId = `${name}.${uuidV7()}`
@@ -154,7 +162,9 @@ function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | un
     const tick = tickOf({ ...series, key, message, dueAt: timer.at })
     const payload = `${String(message.contractVersion)} ${bodyDigest(message.body)}`
     const maySkip = series.skipsOverlap === true && tick.isOwed !== true
-    message = maySkip && timer.tickIds?.some(states.isQueued) === true ? undefined : tick.message
+    const isRunning = (id: string): boolean =>
+      tick.waitsForUnstarted === true ? underWay.has(id) : states.isQueued(id)
+    message = maySkip && timer.tickIds?.some(isRunning) === true ? undefined : tick.message
     const equal = tick.merges === true && timer.tickPayload === payload ? timer.tickIds : undefined
     const merged = message && mergeTick(rowsOf(message), states.findUnstarted(equal ?? []), onMerge)
     if (message !== undefined && merged?.rows.length) tickRows.set(message.id, merged.rows)

@@ -30,6 +30,7 @@ import {
 } from '../sql/literals.ts'
 import { integer, integerOrNull, nameOrNull, parsed, rowsOf, text, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
+import { findUnderWay } from './ticks-under-way.ts'
 import { createFire, firingCell, readShares } from './fire.ts'
 import { hasKey } from './tenant-keys.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
@@ -102,6 +103,7 @@ export function createTimers<TTransaction>(
         hasTriggers: triggerAt !== null,
       }
     },
+    isUnderWay: async (rowIds) => (await findUnderWay(read, t, rowIds)).size > 0,
     findUnstarted: async (rowIds) => (await readStatesOf(read, t, rowIds)).findUnstarted(rowIds),
     async countPending() {
       await context.ready()

@@ -12,7 +12,13 @@ import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
-import { isPending, isTrigger, standsForTimer, unstartedAmong } from '../schema/current/timer-tables.ts'
+import {
+  isPending,
+  isTrigger,
+  standsForTimer,
+  isUnderWay,
+  unstartedAmong,
+} from '../schema/current/timer-tables.ts'
 import type { SchemaCheck } from '../schema/schema-check.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -221,6 +227,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     async findUnstarted(rowIds) {
       const [[rows] = []] = await read(`select ${unstartedAmong(names, '$1::uuid[]')}`, [rowIds])
       return JSON.parse(rows ?? '[]') as UnstartedRow[]
+    },
+    async isUnderWay(rowIds) {
+      const [[answer] = []] = await read(`select ${isUnderWay(names, '$1::uuid[]')}::text`, [rowIds])
+      return answer === 'true'
     },
     async countPending() {
       await migrated()

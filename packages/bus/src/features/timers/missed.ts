@@ -21,6 +21,8 @@ export interface TickPlan {
   readonly isOmitted: boolean
   /** It gets a message despite `overlap: 'skip'`, since the one before it may only just have been caught up. */
   readonly isOwed: boolean
+  /** `overlap: 'skip'` omits it only behind a tick that has started. */
+  readonly waitsForUnstarted: boolean
   /** An earlier tick that has not started stands for it. */
   readonly merges: boolean
   /** The next tick is the first after this time. */
@@ -42,6 +44,7 @@ export function planTick(
     isMissed,
     isOmitted,
     isOwed: isMissed && missed === 'all',
+    waitsForUnstarted: missed === 'all',
     merges: missed === 'once' || missed === 'skip',
     coveredUntil: Math.max(tickAt, coveredUntil),
   }

@@ -172,6 +172,8 @@ export interface TimerTick {
   readonly message?: NewMessage
   /** True appends it despite {@link TimerSeries.skipsOverlap}. */
   readonly isOwed?: boolean
+  /** True lets {@link TimerSeries.skipsOverlap} omit it only if {@link TimerStore.isUnderWay} holds for the previous one. */
+  readonly waitsForUnstarted?: boolean
   /** True omits its row for each group whose latest row is an {@link UnstartedRow} with the same body and contract version. */
   readonly merges?: boolean
   /** The new {@link TimerSeries.tickAt}. */
@@ -254,6 +256,12 @@ export interface TimerStore<TTransaction = unknown> {
   fire(rowsOf: (message: NewMessage) => readonly NewMessage[], options?: FireOptions): Promise<number>
   /** Selects the rows with these ids that are waiting for their first run. */
   findUnstarted(rowIds: readonly string[]): Promise<readonly UnstartedRow[]>
+  /**
+   * Whether work is under way for one of these unfinished rows, or for the first row of its ordering key if that has the same
+   * contract. That is so for a row that is leased, has used an attempt, has steps, or waits out a postponement. A row that was only
+   * prefetched and released is not under way.
+   */
+  isUnderWay(rowIds: readonly string[]): Promise<boolean>
   /** The number of pending timers by contract name. Reads all of them. */
   countPending(): Promise<ReadonlyMap<string, number>>
   /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */

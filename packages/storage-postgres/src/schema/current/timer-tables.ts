@@ -83,3 +83,14 @@ export function unstartedAmong({ inbox }: Names, ids: string, condition = 'true'
     from ${inbox.message} m, lateral (select group_name from ${inbox.queue} q
       where q.seq = m.seq and q.attempts = 0 and q.was_released is not true offset 0) q where m.id = any (${ids}) and ${condition})`
 }
+
+/** The condition of `TimerStore.isUnderWay`, for an array of ids. */
+export function isUnderWay({ inbox }: Names, ids: string): string {
+  return `exists (select from ${inbox.message} m,
+      lateral (select q.lane from ${inbox.queue} q where q.seq = m.seq offset 0) own,
+      lateral (select m.seq union all (select q.seq from ${inbox.queue} q where q.lane = own.lane order by q.seq limit 1)) r,
+      lateral (select q.attempts, q.was_released, q.due_at from ${inbox.queue} q where q.seq = r.seq offset 0) q,
+      lateral (select o.contract_name, o.has_steps from ${inbox.message} o where o.seq = r.seq offset 0) o
+    where m.id = any (${ids}) and o.contract_name = m.contract_name
+      and (q.attempts > 0 or o.has_steps or (q.was_released and q.due_at > now())))`
+}
