@@ -96,6 +96,8 @@ async function runRound<TTransaction>(
     // A drain ends with a pause.
     if (isActive()) engine.resume()
   }
+  // The runs of this round may have held each other's timeouts. The scheduler wakes them in the next round.
+  if (scheduler?.describe().heldWaits?.some(({ hold }) => hold === 'backlog') === true) return true
   if (hasLockedTimers || !workers.some(({ group }) => group === sqlRequests.group)) return hasLockedTimers
   const { records } = await plan.storage.given.inbox.query(
     { groups: [sqlRequests.group], states: ['awaiting'], limit: 1 },

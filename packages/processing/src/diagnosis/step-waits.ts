@@ -19,8 +19,10 @@ export function heldWaitOf(
   { id, step }: MessageSummary,
   { instances, now, system = 'postgresql' }: Situation,
 ): { readonly hold: 'backlog' | 'openSender'; readonly text: string; readonly remedy?: string } | undefined {
-  if (step?.activity !== 'signal' && step?.activity !== 'children') return undefined
   const reported = instances.flatMap(({ heldWaits = [] }) => heldWaits)
+  // Only some sleeps are held, so the report has to name the job.
+  const isHeldSleep = step?.activity === 'sleep' && reported.some((one) => one.id === id)
+  if (step?.activity !== 'signal' && step?.activity !== 'children' && !isHeldSleep) return undefined
   const sender = reported.find((one) => one.id === id && one.hold === 'openSender')
   if (sender !== undefined)
     return {
@@ -35,7 +37,9 @@ export function heldWaitOf(
   if (lateMs < 0 || !reported.some(({ hold }) => hold === 'backlog')) return undefined
   return {
     hold: 'backlog',
-    text: `The timeout of its step "${step.name}" is held after a start or an outage, since the answer may still be on the broker or in the inbox.`,
+    text: isHeldSleep
+      ? `The end of its sleep "${step.name}" is held after a start or an outage, since a message that cancels the job may still be on the broker or in the inbox.`
+      : `The timeout of its step "${step.name}" is held after a start or an outage, since the answer may still be on the broker or in the inbox.`,
     ...(lateMs > overdueMs && {
       remedy:
         'The hold ends within a minute, unless a partition is down. Check the partitions, the connection to the broker, and the backlog of the queues and the inbox.',

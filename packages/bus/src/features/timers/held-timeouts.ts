@@ -4,7 +4,8 @@
  * A workflow can wait for a signal or a child job with a timeout. After an outage, the message that would end this
  * wait may still be on the broker. It may also be in the inbox, waiting for the handler that would send the signal.
  * That message and the timeout share no ordering key, so the timeout could be handled first. To prevent that, a due
- * timeout is held until the backlogs on the broker and in the inbox are gone.
+ * timeout is held until the backlogs on the broker and in the inbox are gone. The same applies to the sleep of a job
+ * that such a message could cancel.
  */
 import type { ServiceInstance, WorkflowStore } from '@litebus/core/adapter'
 import { createKeyedQueue } from '@litebus/core/internal'

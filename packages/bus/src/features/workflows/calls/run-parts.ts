@@ -82,9 +82,11 @@ export interface RunParts<TTransaction> {
   /**
    * Returns true if the job `id` must keep waiting although its timeout was due at `dueAt`. That happens after
    * an outage, while the backlog may still contain the awaited child, or the message whose handler sends the
-   * awaited signal.
+   * awaited signal or cancels the job.
    */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
+  /** Whether `holdsTimeout` also applies to sleeps, because a message in the backlog could cancel the job. */
+  readonly holdsSleeps: boolean
   /**
    * Records for operators why a `receive` of the job `id` is still waiting. `isOpen` is true while an uncommitted
    * transaction is sending a signal to the job, and false once there is no such transaction.

@@ -29,6 +29,7 @@ import { expectedSteps } from '../log/expected-steps.ts'
 import { decryptSteps, type Job } from '../log/open-job.ts'
 import type { OutsideWatch } from './outside-steps.ts'
 import { keyRuleOf } from './ordering-key.ts'
+import { holdingInOrder } from './timeout-order.ts'
 import { closeSends, limitSends } from '../calls/reruns.ts'
 import { RunEnd } from '../engine/run-end.ts'
 import type { RunParts } from '../calls/run-parts.ts'
@@ -62,7 +63,7 @@ interface Observers {
 /** What all runs of a bus share. */
 interface BusParts<TTransaction> extends Pick<
   RunParts<TTransaction>,
-  'jobs' | 'holdsTimeout' | 'recordSender' | 'cipher'
+  'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender' | 'cipher'
 > {
   readonly groupLimits: GroupLimits
   readonly changes: ChangeReports
@@ -76,6 +77,7 @@ export function createPartsOf<TTransaction>(
   {
     jobs,
     holdsTimeout,
+    holdsSleeps,
     recordSender,
     cipher,
     groupLimits,
@@ -168,7 +170,8 @@ export function createPartsOf<TTransaction>(
         clock,
         reach,
       }),
-      holdsTimeout,
+      holdsTimeout: holdingInOrder(holdsTimeout, clock),
+      holdsSleeps: holdsSleeps && onCancel !== undefined && job.cancelledAt === undefined,
       recordSender,
       cipher,
       host,

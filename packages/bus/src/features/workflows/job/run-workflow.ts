@@ -36,7 +36,7 @@ import { createPartsOf, endAsCancelled, type Leased } from './assemble-parts.ts'
  */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'recordSender'> & {
+  shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender'> & {
     readonly groupLimits: GroupLimits
   },
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
