@@ -8,7 +8,7 @@ import {
   type ProcessorReport,
 } from '@litebus/core/adapter'
 import { pollingClock } from '@litebus/core/internal'
-import { withKnownPlans } from './tenant-plans.ts'
+import { createPlans, type Plans } from './tenant-plans.ts'
 
 /**
  * The operator's settings are read every two ticks of this length. The ticks come from `pollingClock`, which aligns
@@ -18,7 +18,7 @@ import { withKnownPlans } from './tenant-plans.ts'
 const tickMs = 1000
 
 /** Follows the pause and the limits that an operator has set for a group on all instances. */
-export interface OperatorControl {
+export interface OperatorControl extends Pick<Plans, 'nextAnswer'> {
   /** Whether the group was paused at the last read. */
   readonly isPaused: boolean
   /**
@@ -33,6 +33,8 @@ export interface OperatorControl {
   readonly pausedContracts: readonly string[]
   /** The limits in effect. A change replaces the object, so callers can detect it with `===`. */
   readonly limits: ProcessorLimits
+  /** How often an answer of `tenantLimits.overrides` has changed a plan. */
+  readonly answers: number
   /** The limits and their origin, for operators. */
   report(): Pick<
     ProcessorReport,
@@ -43,6 +45,9 @@ export interface OperatorControl {
   /** Reads the operator's settings every two seconds, until the signal aborts. */
   follow(signal: AbortSignal): Promise<void>
 }
+
+/** Is told what has changed. A `plan` comes with its key. */
+export type ControlListener = (what: 'pause' | 'limits' | 'contracts' | 'plan', key?: string) => void
 
 interface ControlOptions extends ProcessorLimits {
   readonly store: Pick<MessageStore, 'axis'>
@@ -58,16 +63,14 @@ interface ControlOptions extends ProcessorLimits {
  * Creates the `OperatorControl` of a processor. It reads the operator's settings from `options.control`. If that
  * option is missing, nothing is ever paused, and the configured limits always apply.
  */
-export function createOperatorControl(
-  options: ControlOptions,
-  onChange: (what: 'pause' | 'limits' | 'contracts' | 'plan') => void,
-): OperatorControl {
+export function createOperatorControl(options: ControlOptions, onChange: ControlListener): OperatorControl {
   const { control, group, clock, logger } = options
   const fields = { processor: options.name, group }
-  const tenantLimits = withKnownPlans(options.tenantLimits, options, () => {
-    onChange('plan')
+  const plans = createPlans(options.tenantLimits, options, (key) => {
+    operator.answers += 1
+    onChange('plan', key)
   })
-  const configuredLimits = { ...withOverride(options), tenantLimits }
+  const configuredLimits = { ...withOverride(options), tenantLimits: plans.limits }
   let override: LimitOverride | undefined
 
   const setPaused = (isPaused: boolean): void => {
@@ -101,6 +104,8 @@ export function createOperatorControl(
   }
   const operator = {
     pausedContracts: [] as readonly string[],
+    nextAnswer: () => plans.nextAnswer(),
+    answers: 0,
     isPaused: false,
     isKnown: control === undefined,
     limits: configuredLimits as ProcessorLimits,

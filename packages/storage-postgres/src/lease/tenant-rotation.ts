@@ -67,6 +67,9 @@ export class TenantRotation {
   /** Whether the last call of `next` has left out tenants because it already had enough. */
   #isPartial = false
 
+  /** The tenants that the last call of `next` has left out because their limits are being looked up. */
+  readonly #pending = new Set<string>()
+
   /** Records that a tenant has a row that became ready at the time `place`, in microseconds. */
   add(tenant: string, place: number): void {
     const known = this.#turns.get(tenant)
@@ -105,7 +108,13 @@ export class TenantRotation {
    * have ended by now, but they do not count towards filling the batch. There are few such tenants: each holds at
    * least one lease, and processors hold only a limited number of leases.
    */
-  next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
+  next(
+    limit: number,
+    nowMs: number,
+    ahead: readonly TenantRotation[] = [],
+    isPending: (tenant: string) => boolean = () => false,
+  ): readonly Turn[] {
+    this.#pending.clear()
     const turns: Turn[] = []
     const breadth = Math.min(limit, Math.max(leastBreadth, Math.ceil(limit / this.#rowsPerTurn)))
     let wanted = this.#isSearching ? Math.max(limit, searchBreadth) : breadth
@@ -113,6 +122,10 @@ export class TenantRotation {
     for (const turn of this.#eligible(ahead)) {
       const waitMs = waitOf(turn, nowMs)
       if (waitMs > 0 && waitMs < Infinity && ++samples > sampled) continue
+      if (isPending(turn.tenant)) {
+        this.#pending.add(turn.tenant)
+        continue
+      }
       turns.push(turn)
       if (waitMs <= 0 && --wanted === 0) break
     }
@@ -156,9 +169,11 @@ export class TenantRotation {
       header.isFull ? 1.1 * this.#rowsPerTurn : Math.max(1, envelopes.length / turns.length),
     )
     if (header.more || this.#isPartial) return { more: true }
-    const hasLimitedTenants = header.visits?.some(([, , state]) => state === 'limited') ?? false
+    const hasLimitedTenants =
+      this.#pending.size > 0 || header.visits?.some(([, , state]) => state === 'limited') === true
     let nextDueInMs = Infinity
-    for (const turn of this.#eligible(ahead)) nextDueInMs = Math.min(nextDueInMs, waitOf(turn, nowMs))
+    for (const turn of this.#eligible(ahead))
+      if (!this.#pending.has(turn.tenant)) nextDueInMs = Math.min(nextDueInMs, waitOf(turn, nowMs))
     if (nextDueInMs <= 0) return { more: true }
     return hasLimitedTenants
       ? { more: false, hasLimitedTenants, nextDueInMs }

@@ -281,6 +281,14 @@ export function limitedBatch(
   }
 }
 
+/** What a function in `overrides` gives the stores while the limits of a tenant are being looked up. Nothing starts under it. */
+export const pendingPlan: TenantLimit = Object.freeze({ concurrency: 0 })
+
+/** Whether the limits of a tenant are being looked up. */
+export function isPlanPending(limits: TenantLimits | undefined, tenantId: string): boolean {
+  return limitOfTenant(limits, tenantId)?.concurrency === pendingPlan.concurrency
+}
+
 /** The limit of one tenant, if it has any. Messages without a tenant have none. */
 export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): TenantLimit | undefined {
   if (limits === undefined || tenantId === '') return undefined
