@@ -2,18 +2,19 @@
 import type { TenantLimit } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
 import {
-  burstOf,
   defaultGroup,
+  isPlanPending,
   limitOfTenant,
   nextTokenInMs,
   tokensOf,
   type Allowance,
 } from '@litebus/core/internal'
-import { lockCell, saveCell } from '../database/cells.ts'
+import { lockCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import type { Unit } from '../database/unit.ts'
 import type { Read } from '../sql/rows.ts'
-import { counterOf, limitCellOf, readUsage, type Buckets, type Usage } from './limit-usage.ts'
+import { limitCellOf } from './limit-cells.ts'
+import { counterOf, readUsage, saveUsage, takeTokens, type Usage } from './limit-usage.ts'
 
 /** The number of leased rows of each tenant. */
 export type Held = ReadonlyMap<string, number>
@@ -22,7 +23,7 @@ export function countsLeases({ globalConcurrency, tenantLimits }: LeaseRequest):
   return (globalConcurrency ?? tenantLimits) !== undefined
 }
 
-/** The slots and tokens that a lease call may take from a group and its tenants. */
+/** The slots and tokens that a lease call may take from a group, and from the tenants that it has named. */
 export class Counters {
   readonly #request: LeaseRequest
   readonly #usage: Usage
@@ -33,17 +34,23 @@ export class Counters {
   }
 
   /** Reads the counters without a lock, to choose candidates. */
-  static async read(context: Context, read: Read, request: LeaseRequest): Promise<Counters> {
-    return new Counters(
-      request,
-      await readUsage(context, read, request.group ?? defaultGroup, countsLeases(request)),
-    )
+  static async read(
+    context: Context,
+    read: Read,
+    request: LeaseRequest,
+    tenants: Iterable<string>,
+  ): Promise<Counters> {
+    const terms = {
+      countsLeases: countsLeases(request),
+      keys: request.tenantLimits === undefined ? [] : tenants,
+    }
+    return new Counters(request, await readUsage(context, read, request.group ?? defaultGroup, terms))
   }
 
   /** Locks the counters. Other lease calls of the group wait until the unit ends. */
-  static async lock(unit: Unit, request: LeaseRequest): Promise<Counters> {
+  static async lock(unit: Unit, request: LeaseRequest, tenants: Iterable<string>): Promise<Counters> {
     await lockCell(unit.own.run, unit.t, limitCellOf(unit.context.axis, request.group ?? defaultGroup))
-    return Counters.read(unit.context, unit.read, request)
+    return Counters.read(unit.context, unit.read, request, tenants)
   }
 
   /**
@@ -62,16 +69,10 @@ export class Counters {
     return this.#allowanceOf(null)
   }
 
-  /** The tenants that may lease nothing now. */
-  get limitedTenants(): readonly string[] {
-    const { leased, buckets, running, reserved, heldUntil } = this.#usage
-    const known = new Set([leased, buckets, running, reserved, heldUntil].flatMap((one) => [...one.keys()]))
-    return [...known].filter((tenant) => tenant !== null).filter((tenant) => this.waitMs(tenant) > 0)
-  }
-
-  /** The time until a tenant may lease a row: 0 for now, and `Infinity` if it only lacks a slot. */
+  /** The time until a tenant may lease a row: 0 for now, and `Infinity` if it lacks only a slot, or its plan. */
   waitMs(tenant: string): number {
     if (this.#request.tenantLimits === undefined) return 0
+    if (isPlanPending(this.#request.tenantLimits, tenant)) return Infinity
     const { rateLimit } = this.#limitOf(tenant)
     const { slots, tokens, heldForMs } = this.#allowanceOf(tenant)
     if (heldForMs > 0) return Math.ceil(heldForMs)
@@ -81,27 +82,14 @@ export class Counters {
 
   /** Takes a slot and a token for a leased row. */
   charge(tenant: string): void {
-    const { leased, buckets, now } = this.#usage
+    const { leased } = this.#usage
     leased.set(tenant, (leased.get(tenant) ?? 0) + 1)
-    for (const owner of [null, tenant]) {
-      const { rateLimit } = this.#limitOf(owner)
-      if (rateLimit !== undefined)
-        buckets.set(owner, [owner, tokensOf(counterOf(this.#usage, owner), rateLimit) - 1, now])
-    }
+    for (const owner of [null, tenant]) takeTokens(this.#usage, owner, this.#limitOf(owner).rateLimit, 1)
   }
 
-  /** Writes locked counters back, without the buckets that are full. */
-  save(unit: Unit): void {
-    const { buckets } = this.#usage
-    if (buckets.size === 0) return
-    const kept: Buckets = [...buckets.values()].filter(([owner, , , fullAt = 0]) => {
-      const { rateLimit } = this.#limitOf(owner)
-      if (rateLimit === undefined) return fullAt > this.#usage.now
-      return tokensOf(counterOf(this.#usage, owner), rateLimit) < burstOf(rateLimit)
-    })
-    unit.own.defer(
-      saveCell(unit.t, limitCellOf(unit.context.axis, this.#request.group ?? defaultGroup), kept),
-    )
+  /** Writes locked counters back. */
+  save(unit: Unit): Promise<void> {
+    return saveUsage(unit, this.#request.group ?? defaultGroup, this.#usage)
   }
 
   #limitOf(owner: string | null): TenantLimit {

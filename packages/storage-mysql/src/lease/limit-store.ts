@@ -1,54 +1,29 @@
 /* The holds and tickets of the inbox. A step starts under the lock of the cell that the lease calls of its group take too. */
-import type { Charge, Lease, LimitStore, TicketId, TicketRequest } from '@litebus/core/adapter'
-import { allowsStart, burstOf, laterHold, priorities, tokensOf, unpaidTokens } from '@litebus/core/internal'
+import type { Lease, LimitStore, TicketId, TicketRequest } from '@litebus/core/adapter'
+import { allowsStart, priorities, unpaidTokens } from '@litebus/core/internal'
 import { lockCell, saveCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
-import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'
-import { integer, nameOrNull, parsed, text } from '../sql/rows.ts'
+import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
+import { integer, nameOrNull, text } from '../sql/rows.ts'
+import { createHolds } from './holds.ts'
+import { limitCellOf } from './limit-cells.ts'
 import {
   addRunning,
   counterOf,
-  holdCellOf,
-  limitCellOf,
   readUsage,
-  type Holds,
+  saveUsage,
+  takeTokens,
   type TicketDocument,
-  type Usage,
 } from './limit-usage.ts'
 import { callCellOf, readTicketLine } from './ticket-line.ts'
 
 export function createLimitStore(context: Context): LimitStore {
-  const { t, database, ready } = context
-  const changeHolds = async (
-    group: string,
-    change: (holds: Holds, nowMs: number) => Omit<Holds, 'turnsOf'>,
-  ) => {
-    await ready()
-    await database.transaction('change the holds of a group', async ({ run, defer }) => {
-      const cell = await lockCell(run, t, holdCellOf(group))
-      const holds: Holds = { turnsOf: group, ...change((cell.doc ?? {}) as Holds, cell.now / 1000) }
-      defer(saveCell(t, holdCellOf(group), holds))
-    })
-  }
+  const { t } = context
   return {
-    hold: (group, key, forMs) =>
-      changeHolds(group, ({ heldUntil = 0, keys = [] }, nowMs) => {
-        const ofKeys = new Map(keys.filter(([, until]) => until > nowMs))
-        if (key === undefined) return { heldUntil: Math.max(heldUntil, nowMs + forMs), keys: [...ofKeys] }
-        return { heldUntil, keys: [...ofKeys.set(key, Math.max(ofKeys.get(key) ?? 0, nowMs + forMs))] }
-      }),
-    endHolds: (group) => changeHolds(group, () => ({})),
-    async holdOf(group, key) {
-      const [row] = await readerOf(
-        context,
-        'read a hold',
-      )(`SELECT ${now} AS now, (SELECT doc FROM ${t.cell} WHERE name = ${binary(holdCellOf(group))}) AS doc`)
-      const { heldUntil = 0, keys = [] } = (parsed(row?.doc) ?? {}) as Partial<Holds>
-      return laterHold(integer(row?.now) / 1000, heldUntil, keys.find(([one]) => one === key)?.[1] ?? 0, key)
-    },
+    ...createHolds(context),
     async ticketOf(id, step) {
       const [row] = await readerOf(
         context,
@@ -100,7 +75,9 @@ async function take(
   if (hasStarts) await lockCell(own.run, t, cell)
   const job = await unit.lockLeased(lease)
   if (job?.state !== State.leased) return undefined
-  const usage = hasStarts ? await readUsage(context, unit.read, group, true) : undefined
+  const usage = hasStarts
+    ? await readUsage(context, unit.read, group, { keys: requests.map(({ key }) => key) })
+    : undefined
   const priority = priorities.find((one) => Line[one] === job.priority) ?? 'normal'
   const rows: string[] = []
   const started = requests.map(({ step, key, cost, position, start }) => {
@@ -113,8 +90,8 @@ async function take(
     const hasKeySlot = starts && start.key.concurrency !== undefined
     const doc: TicketDocument = { step, cost, priority, hasGroupSlot, hasKeySlot }
     if (starts) {
-      takeTokens(usage, null, cost, start.group)
-      takeTokens(usage, key, cost, start.key)
+      takeTokens(usage, null, start.group.rateLimit, unpaidTokens(cost, start.group))
+      takeTokens(usage, key, start.key.rateLimit, unpaidTokens(cost, start.key))
       addRunning(usage, { ...doc, key })
     }
     const values = [
@@ -139,23 +116,8 @@ async function take(
     own.defer(`INSERT INTO ${t.ticket} (seq, name, ${columns.join()}) VALUES ${some.join()}
       ON DUPLICATE KEY UPDATE ${columns.map((column) => `${column} = VALUES(${column})`).join()}`)
   if (rows.length > 0) job.job.hasTickets = true
-  if (usage !== undefined && usage.buckets.size > 0 && started.includes(true))
-    own.defer(
-      saveCell(
-        t,
-        cell,
-        [...usage.buckets.values()].filter(([, , , fullAt = Infinity]) => fullAt > usage.now),
-      ),
-    )
+  if (usage !== undefined && started.includes(true)) await saveUsage(unit, group, usage)
   return started
-}
-
-function takeTokens(usage: Usage, owner: string | null, cost: number, charge: Charge): void {
-  const { rateLimit: rate } = charge
-  if (rate === undefined) return
-  const tokens = tokensOf(counterOf(usage, owner), rate) - unpaidTokens(cost, charge)
-  const refillMs = ((burstOf(rate) - Math.min(0, tokens)) * rate.perMs) / rate.max
-  usage.buckets.set(owner, [owner, tokens, usage.now, usage.now + micros(refillMs)])
 }
 
 async function call(

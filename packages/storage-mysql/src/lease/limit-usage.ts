@@ -1,30 +1,26 @@
-/* Reads what is used of the limits of a group, for lease calls and for steps. */
-import type { Priority } from '@litebus/core'
-import type { Axis, LimitCounter } from '@litebus/core/adapter'
+/* Reads and charges what is used of the limits of a group, for lease calls and for steps. */
+import type { Priority, RateLimit } from '@litebus/core'
+import type { LimitCounter } from '@litebus/core/adapter'
+import { burstOf, tokensOf } from '@litebus/core/internal'
+import { saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
+import type { Unit } from '../database/unit.ts'
 import { Line } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
-import { binary, literal, nameOf, now, unionOf } from '../sql/literals.ts'
-import { integer, parsed, text, type Read } from '../sql/rows.ts'
+import { hasListingProcess } from '../signal/owner-session.ts'
+import { binary, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
+import { integer, nameOrNull, parsed, text, type Read } from '../sql/rows.ts'
 import { byLimitKey } from '../sql/tenant-column.ts'
-
-/**
- * The token buckets that are not full, each with its tokens at a time. The bucket of the whole group has no tenant. A step
- * does not know the rates of other tenants, so it adds the time at which the bucket can be forgotten.
- */
-export type Buckets = readonly (readonly [
-  tenant: string | null,
-  tokens: number,
-  at: number,
-  fullAt?: number,
-])[]
-
-/** The document of the cell with the holds of a group. Its times are in milliseconds. `advanceTime` finds it by its first member. */
-export interface Holds {
-  readonly turnsOf: string
-  readonly heldUntil?: number
-  readonly keys?: readonly (readonly [key: string, heldUntil: number])[]
-}
+import { writeHold } from './holds.ts'
+import {
+  heldUntilOf,
+  holdCellOf,
+  limitCellOf,
+  savingBuckets,
+  type Bucket,
+  type Holds,
+  type KeyHold,
+} from './limit-cells.ts'
 
 /** The column `doc` of a ticket. */
 export interface TicketDocument {
@@ -35,21 +31,19 @@ export interface TicketDocument {
   readonly hasKeySlot?: boolean
 }
 
-/** The cell with the {@link Buckets} of a group. Whoever takes a slot or token of the group locks it first. */
-export function limitCellOf(axis: Axis, group: string): string {
-  return nameOf('limit', axis, group)
-}
-
-/** The cell with the {@link Holds} of a group. */
-export function holdCellOf(group: string): string {
-  return nameOf('turns', group)
-}
-
-/** What the group (`null`) and its tenants use at one moment. */
+/** What the group (`null`) and the keys that were read use at one moment. */
 export interface Usage {
   /** In microseconds. */
   readonly now: number
-  readonly buckets: Map<string | null, Buckets[number]>
+  readonly buckets: Map<string | null, Bucket>
+  /** The owners of the buckets that were charged since. */
+  readonly charged: Set<string | null>
+  /** What the cells of the group list for release 3.0, and whether a process still needs that. */
+  readonly lists: {
+    readonly keys: readonly string[]
+    readonly hasHolds: boolean
+    readonly areNeeded: boolean
+  }
   /** The leased rows of each tenant. */
   readonly leased: Map<string, number>
   /** The slots of running steps. */
@@ -60,15 +54,18 @@ export interface Usage {
   readonly heldUntil: ReadonlyMap<string | null, number>
 }
 
-const Kind = { buckets: 0, leased: 1, holds: 2, running: 3, reserved: 4 } as const
+const Kind = { buckets: 0, leased: 1, holds: 2, running: 3, reserved: 4, ofKey: 5, lists: 6 } as const
 
 /** Reads the usage with one statement. It is exact for a transaction that has locked the cell of the group. */
 export async function readUsage(
   { t, axis }: Pick<Context, 't' | 'axis'>,
   read: Read,
   group: string,
-  countsLeases: boolean,
+  { countsLeases = true, keys }: { readonly countsLeases?: boolean; readonly keys: Iterable<string> },
 ): Promise<Usage> {
+  const named = [...new Set(keys)].filter((key) => key !== '')
+  const holdCells = new Map(axis === 'inbox' ? named.map((key) => [holdCellOf(group, key), key]) : [])
+  const cells = [...named.map((key) => limitCellOf(axis, group, key)), ...holdCells.keys()]
   const cell = (name: string): string => `(SELECT doc FROM ${t.cell} WHERE name = ${binary(name)})`
   const grp = literal(group)
   const ofSteps = [
@@ -84,6 +81,8 @@ export async function readUsage(
   const rows = await read(
     unionOf([
       `SELECT ${literal(Kind.buckets)} AS kind, NULL AS owner, ${now} AS n, ${cell(limitCellOf(axis, group))} AS doc`,
+      `SELECT ${literal(Kind.lists)}, NULL, ${hasListingProcess(t)}, NULL`,
+      `SELECT ${literal(Kind.ofKey)}, name, 0, doc FROM ${t.cell} FORCE INDEX (PRIMARY) WHERE ${isAmong('name', cells, binary)}`,
       ...(countsLeases ? [ofLeases] : []),
       ...(axis === 'inbox' ? ofSteps : []),
     ]),
@@ -92,14 +91,29 @@ export async function readUsage(
   const ticketsOf = (kind: number) =>
     ofKind(kind).map(({ owner, doc }) => ({ key: text(owner), ...(parsed(doc) as TicketDocument) }))
   const [first] = ofKind(Kind.buckets)
-  const { heldUntil = 0, keys = [] } = (parsed(ofKind(Kind.holds)[0]?.doc) ?? {}) as Partial<Holds>
+  const holds = (parsed(ofKind(Kind.holds)[0]?.doc) ?? {}) as Partial<Holds>
+  const listed = (parsed(first?.doc) ?? []) as Bucket[]
+  const buckets = new Map<string | null, Bucket>()
+  const heldUntil = new Map<string | null, number>([[null, holds.heldUntil ?? 0], ...(holds.keys ?? [])])
+  for (const { owner, doc } of ofKind(Kind.ofKey)) {
+    const key = holdCells.get(nameOrNull(owner) ?? '')
+    if (key === undefined) for (const bucket of parsed(doc) as Bucket[]) buckets.set(bucket[0], bucket)
+    else heldUntil.set(key, Math.max(heldUntil.get(key) ?? 0, heldUntilOf(holds, parsed(doc) as KeyHold)))
+  }
+  for (const bucket of listed) buckets.set(bucket[0], bucket)
   const usage: Usage = {
     now: integer(first?.n),
-    buckets: new Map(((parsed(first?.doc) ?? []) as Buckets).map((bucket) => [bucket[0], bucket])),
+    buckets,
+    charged: new Set(),
+    lists: {
+      keys: listed.flatMap(([key]) => key ?? []),
+      hasHolds: (holds.keys?.length ?? 0) > 0,
+      areNeeded: integer(ofKind(Kind.lists)[0]?.n) === 1,
+    },
     leased: byLimitKey(ofKind(Kind.leased).map(({ owner, n }) => [text(owner), integer(n)])),
     running: new Map(),
     reserved: new Map(),
-    heldUntil: new Map([[null, heldUntil], ...keys]),
+    heldUntil,
   }
   for (const ticket of ticketsOf(Kind.running)) addRunning(usage, ticket)
   for (const { key, cost } of ticketsOf(Kind.reserved))
@@ -140,4 +154,37 @@ export function counterOf(
     chargedAgoMs: (now - at) / 1000,
     heldForMs: Math.max(0, (heldUntil.get(owner) ?? 0) - now / 1000),
   }
+}
+
+/** Takes tokens from the bucket of a key, or for `null`, from that of the group. */
+export function takeTokens(
+  usage: Usage,
+  owner: string | null,
+  rate: RateLimit | undefined,
+  count: number,
+): void {
+  if (rate === undefined) return
+  const tokens = tokensOf(counterOf(usage, owner), rate) - count
+  const refillMs = ((burstOf(rate) - Math.min(0, tokens)) * rate.perMs) / rate.max
+  usage.buckets.set(owner, [owner, tokens, usage.now, usage.now + micros(refillMs)])
+  usage.charged.add(owner)
+}
+
+/** Writes the charged buckets back. The unit must have locked the cell of the group before it read the usage. */
+export async function saveUsage(
+  { t, own, context: { axis } }: Unit,
+  group: string,
+  usage: Usage,
+): Promise<void> {
+  const { buckets, charged, lists } = usage
+  const bucketsOf = (owners: Iterable<string | null>): Bucket[] =>
+    [...new Set(owners)]
+      .map((owner) => buckets.get(owner))
+      .filter((bucket): bucket is Bucket => bucket !== undefined && (bucket[3] ?? Infinity) > usage.now)
+  const keys = [...charged].filter((owner) => owner !== null)
+  const [kept, moved] = lists.areNeeded ? [[...lists.keys, ...keys], []] : [[], lists.keys]
+  savingBuckets(t, axis, group, bucketsOf([...keys, ...moved])).forEach(own.defer)
+  if (charged.has(null) || moved.length > 0 || (lists.areNeeded && keys.length > 0))
+    own.defer(saveCell(t, limitCellOf(axis, group), bucketsOf([null, ...kept])))
+  if (lists.hasHolds && !lists.areNeeded) await writeHold(own, t, { group, forMs: 0 })
 }

@@ -3,12 +3,13 @@
  *
  * While a look shows all due rows, it is enough to sort those. In a backlog, one tenant can fill the whole front of the
  * line. The store then walks along the index `tenant`: it reads a few rows after the tenant that had the last turn, and
- * skips to the next tenant, however many rows the last one has. Tenants that are at their limits are skipped altogether.
+ * skips to the next tenant, however many rows the last one has. Tenants that a walk has found at their limits are skipped
+ * altogether, until their counters show that they can go on.
  * Each `limitKey` of a tenant counts as a tenant of its own here; see `tenant-column.ts`.
  */
 import type { Priority } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { defaultGroup, WaitingKeys } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isAmong, literal, now } from '../sql/literals.ts'
@@ -19,19 +20,21 @@ import { candidateOf, filterOf, type Candidate, type Sight } from './look.ts'
 
 /** A sight whose candidates are in the order of their turns. */
 export interface FairSight extends Sight {
-  /** How long each tenant that has due rows and is at its limit has to wait. */
+  /** If tenants with due rows are at their limits, how long the first of them has to wait. */
   readonly waitsMs: readonly number[]
 }
 
 /** The statements that one walk may take. Each reaches at least one tenant. */
 const maxSteps = 16
+/** How many of the skipped tenants one call examines again. */
+const maxRechecks = 256
 
 export class TenantTurns {
   readonly #context: Context
   /** The tenant that had the last turn, by group and line. */
   readonly #last = new Map<string, string>()
-  /** The turns in which walks have met a key that is still at its limit, by group and line. Later walks skip them. */
-  readonly #limitedTurns = new Map<string, readonly string[]>()
+  /** The turns that walks skip, by group. */
+  readonly #limited = new Map<string, WaitingKeys>()
 
   constructor(context: Context) {
     this.#context = context
@@ -44,31 +47,59 @@ export class TenantTurns {
     order: readonly Priority[],
     count: number,
   ): Promise<FairSight> {
-    const read = readerOf(this.#context, `lease from the ${this.#context.axis}`)
-    const hasLimits = request.tenantLimits !== undefined && sight.front.length > 0
-    const counters = hasLimits ? await Counters.read(this.#context, read, request) : undefined
-    const limited = new Set(counters?.limitedTenants)
+    const { group = defaultGroup } = request
+    const lines = order.map((priority) => {
+      const line = Line[priority]
+      const front = sight.front.filter((one) => one.priority === line && one.line !== Line.lost)
+      return { line, front, isCut: front.filter((one) => one.line === line).length >= count }
+    })
+    // A request without these limits, as for the messages that have no handler, skips nobody.
+    const limited =
+      request.tenantLimits === undefined
+        ? new WaitingKeys()
+        : this.#limited.getOrInsertComputed(group, () => new WaitingKeys())
+    // A look that shows all due rows also shows who waits.
+    if (!lines.some(({ isCut }) => isCut)) limited.clear()
+    const doubtful = [...limited.next(maxRechecks, performance.now()), ...limited.keys().take(maxRechecks)]
+    const waitsMs = await this.#examine(
+      request,
+      [...doubtful.slice(0, maxRechecks), ...turnsOf(sight.front)],
+      limited,
+    )
     // Lost rows go first, so that other rows of its tenant do not take every token from a suspect.
     const candidates = sight.front.filter(({ line }) => line === Line.lost)
-    const waiting = new Set(sight.front.map(({ tenant }) => limitKeyIn(tenant)))
     let hasMore = false
-    for (const line of order.map((priority) => Line[priority])) {
-      const front = sight.front.filter((one) => one.priority === line && one.line !== Line.lost)
-      const isCut = front.filter((one) => one.line === line).length >= count
+    for (const { line, front, isCut } of lines) {
       const walk = isCut ? await this.#walk(request, line, limited, count) : { rows: [], hasMore: false }
+      const unseen = turnsOf(walk.rows).filter((turn) => !waitsMs.has(turn))
+      for (const [turn, waitMs] of await this.#examine(request, unseen, limited)) waitsMs.set(turn, waitMs)
       const blocked = front.filter((one) => one.line !== line)
       candidates.push(...this.#interleave(request, line, isCut ? [...walk.rows, ...blocked] : front))
       hasMore ||= walk.hasMore
-      if (isCut) for (const tenant of limited) waiting.add(tenant)
     }
     return {
       ...sight,
       hasMore,
-      candidates: candidates.filter(({ tenant }) => !limited.has(limitKeyIn(tenant))),
-      waitsMs: [...limited]
-        .filter((tenant) => waiting.has(tenant))
-        .map((tenant) => counters?.waitMs(tenant) ?? 0),
+      candidates: candidates.filter(({ tenant }) => !limited.has(tenant)),
+      waitsMs: limited.size === 0 ? [] : [Math.max(1, Math.ceil(limited.firstDueAt() - performance.now()))],
     }
+  }
+
+  /** Reads the counters of these turns, notes in `limited` which of them have to wait, and returns for how long. */
+  async #examine(
+    request: LeaseRequest,
+    turns: readonly string[],
+    limited: WaitingKeys,
+  ): Promise<Map<string, number>> {
+    if (request.tenantLimits === undefined || turns.length === 0) return new Map()
+    const read = readerOf(this.#context, `lease from the ${this.#context.axis}`)
+    const counters = await Counters.read(this.#context, read, request, turns.map(limitKeyIn))
+    const waitsMs = new Map(turns.map((turn) => [turn, counters.waitMs(limitKeyIn(turn))]))
+    const at = performance.now()
+    for (const [turn, waitMs] of waitsMs)
+      if (waitMs > 0) limited.set(turn, at + waitMs)
+      else limited.delete(turn)
+    return waitsMs
   }
 
   /** Records whose turn it has been. */
@@ -79,13 +110,11 @@ export class TenantTurns {
     for (const { priority, turn } of leased) this.#last.set(keyOf(request, priority), turn)
   }
 
-  async #walk(request: LeaseRequest, line: number, limited: ReadonlySet<string>, count: number) {
+  async #walk(request: LeaseRequest, line: number, limited: WaitingKeys, count: number) {
     const { t, axis } = this.#context
     const read = readerOf(this.#context, `lease from the ${axis}`)
     const start = this.#last.get(keyOf(request, line)) ?? ''
-    const isLimited = (turn: string): boolean => limited.has(limitKeyIn(turn))
-    const skipped = this.#limitedTurns.get(keyOf(request, line))?.filter(isLimited) ?? []
-    this.#limitedTurns.set(keyOf(request, line), skipped)
+    const isSkipped = isAmong('tenant', [...limited.keys()], literal)
     const rows: Candidate[] = []
     const tenants = new Set<string>()
     let hasMore = false
@@ -100,13 +129,11 @@ export class TenantTurns {
         const found = await read(`SELECT seq, lane, line, place, priority, tenant, ${isDue} AS is_due
             FROM ${t.queue} FORCE INDEX (tenant)
             WHERE ready_line = ${literal(line)} AND grp = ${literal(request.group ?? defaultGroup)} AND ${range} AND ${after}
-              AND NOT (${isAmong('tenant', [...limited, ...skipped], literal)}) AND ${steps > maxSteps / 2 ? isDue : 'TRUE'} AND ${filterOf(request)}
+              AND NOT (${isSkipped}) AND ${steps > maxSteps / 2 ? isDue : 'TRUE'} AND ${filterOf(request)}
             ORDER BY tenant, ready_place, seq LIMIT ${literal(count)}`)
         const due = found.filter((row) => integer(row.is_due) === 1).map(candidateOf)
         rows.push(...due)
-        for (const turn of new Set(due.map(({ tenant }) => tenant)))
-          if (isLimited(turn)) skipped.push(turn)
-          else tenants.add(turn)
+        for (const { tenant } of due) tenants.add(tenant)
         if (found.length < count) break
         hasMore ||= integer(found.at(-1)?.is_due) === 1
         after = `tenant > ${literal(found.at(-1)?.tenant)}`
@@ -137,4 +164,8 @@ export class TenantTurns {
 
 function keyOf({ group = defaultGroup }: LeaseRequest, line: number): string {
   return `${group} ${String(line)}`
+}
+
+function turnsOf(rows: readonly Candidate[]): string[] {
+  return [...new Set(rows.map(({ tenant }) => tenant))]
 }

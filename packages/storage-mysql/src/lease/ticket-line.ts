@@ -48,13 +48,14 @@ export async function readTicketLine(context: Context, query: TicketQuery): Prom
   }
   rows.push(...(await read(unionOf(queries))))
   const tickets = [...new Map(rows.map(ticketOf).map((one) => [`${one.sequence} ${one.step}`, one])).values()]
-  const usage = await readUsage(context, read, group, true)
+  const named = [...keys, ...tickets.map(({ key }) => key)]
+  const usage = await readUsage(context, read, group, { keys: named })
   return {
     version: Number(parsed(head?.version) ?? 0),
     cutAt,
     tickets,
     counter: counterOf(usage, null),
-    counters: new Map([...keys, ...tickets.map(({ key }) => key)].map((key) => [key, counterOf(usage, key)])),
+    counters: new Map(named.map((key) => [key, counterOf(usage, key)])),
   }
 }
 

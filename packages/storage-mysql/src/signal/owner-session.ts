@@ -38,6 +38,9 @@ const ticksPerTimeout = 10
 /** The session is given up this many ticks after the start of its last confirmed renewal. */
 const patientTicks = 8
 
+/** The sessions of release 3.0 have lower ids. */
+const firstId = 2 ** 48
+
 function lockOf(id: string): string {
   return `CONCAT('litebus:session:', ${id})`
 }
@@ -45,6 +48,11 @@ function lockOf(id: string): string {
 /** The condition that the session with this id, an expression in SQL, is dead. */
 export function isSessionDead(t: Tables, id: string): string {
   return `IF(COALESCE((SELECT alive_until FROM ${t.session} s WHERE s.id = ${id}), 0) < ${now}, IS_FREE_LOCK(${lockOf(id)}), 0)`
+}
+
+/** The condition that a process is alive which knows buckets and holds only as lists; see `lease/limit-cells.ts`. */
+export function hasListingProcess(t: Tables): string {
+  return `EXISTS (SELECT 1 FROM ${t.session} o WHERE o.id < ${literal(firstId)} AND NOT ${isSessionDead(t, 'o.id')})`
 }
 
 export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: number): OwnerSession {
@@ -94,7 +102,7 @@ export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: num
   }
 
   async function begin(): Promise<LiveSession> {
-    const id = randomKey()
+    const id = firstId + randomKey()
     const revoked = new AbortController()
     /** The start of the last renewal that was written. */
     let written = { tick: 0, at: performance.now() }

@@ -1,9 +1,8 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
-import { holdCellOf, type Buckets, type Holds } from '../lease/limit-usage.ts'
-import { saveCell } from '../database/cells.ts'
+import type { Bucket, Holds, KeyHold } from '../lease/limit-cells.ts'
 import { Line, State } from '../schema/tables.ts'
-import { jsonLiteral, literal, micros, now } from '../sql/literals.ts'
+import { binary, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
 import { integer, nameOrNull, parsed } from '../sql/rows.ts'
 import type { Timer } from './timer-document.ts'
 import { documentsOf, savingOf } from './timer-table.ts'
@@ -26,28 +25,28 @@ export async function advanceTime(context: Context, ms: number): Promise<void> {
       defer(
         `UPDATE ${t.trigger} SET due_at = due_at - ${span}, doc = ${jsonLiteral(earlier(parsed(doc) as Timer))} WHERE n = ${literal(integer(n))}`,
       )
-    for (const { doc } of (
-      await run(`SELECT doc FROM ${t.cell} WHERE LOCATE(${literal('{"turnsOf":')}, doc) = 1`)
-    ).rows) {
-      const { turnsOf, heldUntil = 0, keys = [] } = parsed(doc) as Holds
-      const holds: Holds = {
-        turnsOf,
-        heldUntil: heldUntil - ms,
-        keys: keys.map(([key, until]) => [key, until - ms]),
-      }
-      defer(saveCell(t, holdCellOf(turnsOf), holds))
+    const shift = async <T>(start: string, change: (doc: T) => T): Promise<void> => {
+      const { rows } = await run(
+        `SELECT name, doc FROM ${t.cell} WHERE LOCATE(${literal(start)}, doc) = 1 FOR UPDATE`,
+      )
+      for (const { name, doc } of rows)
+        defer(`UPDATE ${t.cell} SET doc = ${jsonLiteral(change(parsed(doc) as T))}, expires_at = expires_at - ${span}
+          WHERE name = ${binary(nameOrNull(name))}`)
     }
+    await shift<Holds>('{"turnsOf":', (holds) => ({
+      ...holds,
+      heldUntil: (holds.heldUntil ?? 0) - ms,
+      keys: (holds.keys ?? []).map(([key, until]) => [key, until - ms]),
+    }))
+    await shift<KeyHold>('{"keyHeldUntil":', (hold) => ({ ...hold, keyHeldUntil: hold.keyHeldUntil - ms }))
     // Only the cells with buckets are arrays of arrays.
-    for (const { name, doc } of (
-      await run(`SELECT name, doc FROM ${t.cell} WHERE LOCATE(${literal('[[')}, doc) = 1 FOR UPDATE`)
-    ).rows) {
-      const buckets: Buckets = (parsed(doc) as Buckets).map(([owner, tokens, at]) => [
-        owner,
-        tokens,
-        at - micros(ms),
-      ])
-      defer(saveCell(t, nameOrNull(name) ?? '', buckets))
-    }
+    await shift<readonly Bucket[]>('[[', (buckets) =>
+      buckets.map(([key, tokens, at, fullAt]): Bucket =>
+        fullAt === undefined
+          ? [key, tokens, at - micros(ms)]
+          : [key, tokens, at - micros(ms), fullAt - micros(ms)],
+      ),
+    )
     defer(`UPDATE ${t.ticket} SET reserved_until = reserved_until - ${span} WHERE reserved_until IS NOT NULL`)
     defer(`UPDATE ${t.queue} SET place = GREATEST(place - ${span}, LEAST(place, ${now})), due_at = GREATEST(due_at - ${span}, ${now})
       WHERE state = ${literal(State.waiting)} AND due_at > ${now}`)
