@@ -32,8 +32,8 @@ export async function prepareMysql(url: string, services: readonly string[]): Pr
   }
 }
 
-/** Empties a database of {@link prepareMysql}, which serves one history at a time. */
-export async function mysqlWorld(url: string, leaseOnWrite: boolean): Promise<World> {
+/** Empties a database of {@link prepareMysql}, which serves one history at a time. `held` is as for `databaseClock`. */
+export async function mysqlWorld(url: string, leaseOnWrite: boolean, { held = false } = {}): Promise<World> {
   const { mysqlStorage } = await import('@litebus/storage-mysql')
   const { createConnection } = await import('mysql2/promise')
   const client = await createConnection({ uri: url, multipleStatements: true, rowsAsArray: true })
@@ -46,7 +46,7 @@ export async function mysqlWorld(url: string, leaseOnWrite: boolean): Promise<Wo
   const tables = (await column<string>('SHOW TABLES')).filter((name) => !/(?:mutex|migration)$/u.test(name))
   await client.query(tables.map((name) => `DELETE FROM ${name}`).join(';'))
 
-  const clock = steppedClock()
+  const clock = steppedClock(held ? 0.01 : 1)
   const wire = new Wire(clock)
   let lockErrorAt = -Infinity
   const listener = {
@@ -107,10 +107,11 @@ export async function mysqlWorld(url: string, leaseOnWrite: boolean): Promise<Wo
   }
 }
 
-/** Real time and the sum of all steps. */
-function steppedClock(): DatabaseClock & { readonly micros: () => number } {
+/** Real time at this speed, and the sum of all steps. */
+function steppedClock(speed: number): DatabaseClock & { readonly micros: () => number } {
   let advancedMs = 0
-  const monotonic = (): number => performance.now() + advancedMs
+  const start = performance.now()
+  const monotonic = (): number => start + (performance.now() - start) * speed + advancedMs
   const timers = createTimerQueue(monotonic)
   const ticker = setInterval(timers.fireDue, 20).unref()
   return {

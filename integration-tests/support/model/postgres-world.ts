@@ -51,8 +51,8 @@ export async function plantInClaim(
   return { [Symbol.asyncDispose]: () => pool.query(source).then(() => pool.end()) }
 }
 
-/** Empties a database of {@link prepareDatabase}, which serves one history at a time. */
-export async function postgresWorld(url: string): Promise<World> {
+/** Empties a database of {@link prepareDatabase}, which serves one history at a time. `held` is that of `databaseClock`. */
+export async function postgresWorld(url: string, { held = false } = {}): Promise<World> {
   const client = new pg.Client(connectionTo(url))
   await client.connect()
   await client.query(`do $$ declare name text; begin
@@ -70,7 +70,7 @@ export async function postgresWorld(url: string): Promise<World> {
     )
   const earlierReads = await totalReads()
   let repairs = 0
-  const clock = await databaseClock(url)
+  const clock = await databaseClock(url, { held })
   const wire = new Wire(clock)
 
   const countWaiting = async (): Promise<number> => {

@@ -20,7 +20,7 @@ export class GroupQueue {
   readonly limits: GroupLimits = new GroupLimits()
   readonly tickets: Tickets = new Tickets()
   /** The `version` of its line of tickets. */
-  calls = 0
+  wakes = 0
   readonly tenants: TenantCounters = new TenantCounters(this.tickets)
   readonly priorities: PriorityTurns = new PriorityTurns()
   readonly turns: Readonly<Record<Priority, TenantTurns>> = {

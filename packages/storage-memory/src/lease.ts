@@ -45,6 +45,10 @@ export function leaseOrdinary(
 ): SeparateLease {
   const pass = startPass(state, request, now)
   const suspect = findSuspect(pass)
+  if (request.woken !== undefined) {
+    takeWoken(pass, request.woken)
+    return { batch: batchOf(pass, pass.taken, false), suspectsWaiting: suspect !== undefined }
+  }
   takeFromLine(pass, request.passesSuspects === true ? undefined : suspect)
   const batch = batchOf(pass, pass.taken, isFull(pass))
   pass.queue.priorities.record(request, batch)
@@ -148,6 +152,27 @@ function isFull({ taken, bytes, request }: Pass): boolean {
 function select(pass: Pass, row: Row): void {
   pass.taken.push(take(pass, row))
   pass.bytes += row.message.body.byteLength
+}
+
+/** Takes the jobs of woken tickets from anywhere in the line. */
+function takeWoken(pass: Pass, sequences: readonly string[]): void {
+  const { state, queue } = pass
+  const tickets = sequences.flatMap((sequence) =>
+    [...state.groups.values()].flatMap((group) => [...group.tickets.of(Number(sequence)).values()]),
+  )
+  for (const row of new Set(tickets.map(({ job }) => job))) {
+    if (
+      isFull(pass) ||
+      state.queueOf(row.message) !== queue ||
+      row.lease !== undefined ||
+      !isReady(pass, row)
+    )
+      continue
+    const lane = state.laneOf(row)
+    if (lane === undefined) queue.due.remove([row])
+    else if (lane.rows[0] !== row || !isOpen(pass, lane)) continue
+    select(pass, row)
+  }
 }
 
 /** Takes runs from the front of the line. */

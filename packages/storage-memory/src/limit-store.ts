@@ -2,9 +2,10 @@ import type { Clock } from '@litebus/core'
 import type { LimitCounter, LimitStore, Ticket, TicketLine, TicketQuery } from '@litebus/core/adapter'
 import {
   allowsStart,
+  defaultGroup,
   inTurnAfter,
   laterHold,
-  maxCalledTickets,
+  maxWokenTickets,
   priorities,
   unpaidTokens,
 } from '@litebus/core/internal'
@@ -43,15 +44,17 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       return Promise.resolve(undefined)
     },
     countTickets(group, limit) {
-      const { lines, called } = state.queueOf({ group }).tickets
-      const uncalled = Object.values(lines).flatMap((ofKeys) => [...ofKeys.values()])
+      const { lines, woken } = state.queueOf({ group }).tickets
+      const unwoken = Object.values(lines).flatMap((ofKeys) => [...ofKeys.values()])
       return Promise.resolve(
         Math.min(
           limit,
-          uncalled.reduce((sum, { length }) => sum + length, called.size),
+          unwoken.reduce((sum, { length }) => sum + length, woken.size),
         ),
       )
     },
+    findWaiting: (groups) =>
+      Promise.resolve(groups.filter((group) => state.queueOf({ group }).tickets.hasWaiting)),
     read: (query) => Promise.resolve(readLine(state.queueOf(query), query, clock.now())),
     take(lease, group, requests) {
       const job = fenced(state, lease)
@@ -80,14 +83,14 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       job.hasTickets = true
       return Promise.resolve(started)
     },
-    call(group, ids, { version, reserveMs }) {
+    wake(group, ids, { version, reserveMs }) {
       const queue = state.queueOf({ group })
-      if (queue.calls !== version) return Promise.resolve(false)
-      queue.calls += 1
+      if (queue.wakes !== version) return Promise.resolve(false)
+      queue.wakes += 1
       for (const { sequence, step } of ids) {
         const ticket = queue.tickets.of(Number(sequence)).get(step)
         if (ticket === undefined || (ticket.run ?? ticket.reservedUntil) !== undefined) continue
-        queue.tickets.call(ticket, clock.now() + reserveMs)
+        queue.tickets.wake(ticket, clock.now() + reserveMs)
         state.wake(ticket.job, true)
       }
       return Promise.resolve(true)
@@ -110,9 +113,9 @@ function readLine(queue: GroupQueue, query: TicketQuery, now: number): TicketLin
   queue.tenants.deleteIdle(now)
   const found = new Set([
     ...query.sequences.flatMap((one) => [...tickets.of(Number(one)).values()].filter(({ run }) => !run)),
-    ...[...tickets.called]
+    ...[...tickets.woken]
       .filter(({ reservedUntil = 0 }) => reservedUntil > now - query.lapsedMs)
-      .slice(-maxCalledTickets),
+      .slice(-maxWokenTickets),
   ])
   const cutAt: Record<string, string> = {}
   for (const priority of priorities) {
@@ -124,21 +127,18 @@ function readLine(queue: GroupQueue, query: TicketQuery, now: number): TicketLin
   }
   const keys = new Set([...query.keys, ...[...found].map(({ key }) => key)])
   return {
-    version: queue.calls,
+    version: queue.wakes,
     cutAt,
-    tickets: [...found].map((ticket) => ticketOf(ticket, ticket.home === tickets, now)),
+    tickets: [...found].map((ticket) => ticketOf(ticket, now)),
     counter: counterOf(queue, now),
     counters: new Map([...keys].map((key) => [key, counterOf(queue, now, key)])),
   }
 }
 
-function ticketOf(
-  { job, step, key, cost, position, reservedUntil }: StoredTicket,
-  isOwn: boolean,
-  now: number,
-): Ticket {
+function ticketOf({ job, step, key, cost, position, reservedUntil }: StoredTicket, now: number): Ticket {
   return {
-    ...{ sequence: String(job.sequence), step, key, cost, position, isOwn, priority: priorityOf(job) },
+    ...{ sequence: String(job.sequence), step, key, cost, position, priority: priorityOf(job) },
+    jobGroup: job.message.group ?? defaultGroup,
     ...(reservedUntil !== undefined && { reservedForMs: reservedUntil - now }),
   }
 }

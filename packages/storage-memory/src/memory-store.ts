@@ -76,7 +76,7 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
       })
     },
     async lease(request) {
-      signal.seen()
+      if (request.woken === undefined) signal.seen()
       const { hasEnded, finished } = applyWakeUps(state, request, clock.now())
       const lost = finished.flatMap((job) => buryLostSignals(parts, job, clock.now()))
       const batch = batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)

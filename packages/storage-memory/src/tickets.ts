@@ -8,7 +8,7 @@ export interface StoredTicket extends TicketTerms {
   readonly job: Row
   /** The tickets of the group of its job. */
   readonly home: Tickets
-  /** Set once it has been called. */
+  /** Set once it has been woken. */
   reservedUntil?: number
   /** Set if its step has started, under the lease with this generation. */
   readonly run?: { readonly generation: string; readonly hasGroupSlot: boolean; readonly hasKeySlot: boolean }
@@ -16,16 +16,20 @@ export interface StoredTicket extends TicketTerms {
 
 /** The tickets of one group. */
 export class Tickets {
-  /** The uncalled tickets of each key, in their order. */
+  /** The unwoken tickets of each key, in their order. */
   readonly lines: Readonly<Record<Priority, Map<string, StoredTicket[]>>> = {
     high: new Map(),
     normal: new Map(),
     low: new Map(),
   }
-  /** In the order of their calls. */
-  readonly called: Set<StoredTicket> = new Set()
+  /** In the order in which they were woken. */
+  readonly woken: Set<StoredTicket> = new Set()
   readonly #running = new Set<StoredTicket>()
   readonly #bySequence = new Map<number, Map<string, StoredTicket>>()
+
+  get hasWaiting(): boolean {
+    return this.woken.size > 0 || Object.values(this.lines).some(({ size }) => size > 0)
+  }
 
   /** The tickets of a job, by their steps. */
   of(sequence: number): ReadonlyMap<string, StoredTicket> {
@@ -48,10 +52,10 @@ export class Tickets {
     this.lines[priorityOf(job)].set(key, line)
   }
 
-  call(ticket: StoredTicket, reservedUntil: number): void {
+  wake(ticket: StoredTicket, reservedUntil: number): void {
     this.#leaveLine(ticket)
     ticket.reservedUntil = reservedUntil
-    this.called.add(ticket)
+    this.woken.add(ticket)
   }
 
   /** Deletes the ticket of one step of a job, or all its tickets. */
@@ -62,7 +66,7 @@ export class Tickets {
       const ticket = own.get(name)
       if (ticket === undefined) continue
       own.delete(name)
-      if (!this.#running.delete(ticket) && !this.called.delete(ticket)) this.#leaveLine(ticket)
+      if (!this.#running.delete(ticket) && !this.woken.delete(ticket)) this.#leaveLine(ticket)
     }
     if (own.size === 0) this.#bySequence.delete(sequence)
   }
@@ -77,7 +81,7 @@ export class Tickets {
     ).length
   }
 
-  /** What lease calls leave to the running and the called steps of the group, or of a key. */
+  /** What lease calls leave to the running and the woken steps of the group, or of a key. */
   share(now: number, ofKey?: string): StepShare {
     const reserved = [...Map.groupBy(this.#reserved(now), ({ home }) => home)]
       .filter(([home, tickets]) => home !== this && !this.#goesBefore(home, tickets, now))
@@ -89,7 +93,7 @@ export class Tickets {
   }
 
   #reserved(now: number): StoredTicket[] {
-    return [...this.called].filter(({ reservedUntil = 0 }) => reservedUntil > now)
+    return [...this.woken].filter(({ reservedUntil = 0 }) => reservedUntil > now)
   }
 
   /** Whether lease calls ignore the reservations that the jobs of another group have here, by the rule in `LimitStore`. */

@@ -226,7 +226,7 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
       [
         `insert into ${schema}.migration (version, name) values (11, '')`,
         `delete from ${schema}.migration where version = 11`,
-        'of version 10, found 11',
+        'of version 11, found 12',
       ],
       [
         `insert into ${schema}.partition values (true, 'eu', 'eu', '{eu}')`,

@@ -64,7 +64,7 @@ async function runDueWork<TTransaction>(
     runtimes
       .flatMap(({ workers, relays, senders, limits }) => [
         senders.writes.count,
-        limits.calls(),
+        limits.wakes(),
         ...[...workers, ...relays].map(({ engine }) => engine.outcomes ?? 0),
       ])
       .reduce((sum, count) => sum + count)

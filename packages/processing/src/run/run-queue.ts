@@ -22,6 +22,8 @@ export interface RunQueue {
    *   make it a dead letter before the retry has run.
    */
   push(work: HeldWork): void
+  /** Lets the matching rows among those that wait only for a slot start before the others, and returns them. */
+  promote(matches: (work: HeldWork) => boolean): HeldWork[]
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
   /**
@@ -117,6 +119,11 @@ export function createRunQueue(): RunQueue {
       if (lane !== undefined) lanes.set(lane, [])
       if (work.envelope.suspect || (work.envelope.attempt > 1 && work.isLastAttempt)) urgent.push(work)
       else ready.push(work)
+    },
+    promote(matches) {
+      const promoted = new Set(ready.list().filter(matches))
+      if (promoted.size > 0) for (const work of ready.take((one) => promoted.has(one))) urgent.push(work)
+      return [...promoted]
     },
     next,
     takeBatch(first, limit, fits) {

@@ -6,7 +6,7 @@ import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
-import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
+import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text } from '../sql/rows.ts'
 import { createHolds } from './holds.ts'
 import { limitCellOf } from './limit-cells.ts'
@@ -18,7 +18,7 @@ import {
   takeTokens,
   type TicketDocument,
 } from './limit-usage.ts'
-import { callCellOf, readTicketLine } from './ticket-line.ts'
+import { wakeCellOf, readTicketLine } from './ticket-line.ts'
 
 export function createLimitStore(context: Context): LimitStore {
   const { t } = context
@@ -44,11 +44,19 @@ export function createLimitStore(context: Context): LimitStore {
       )
       return integer(row?.count)
     },
+    async findWaiting(groups) {
+      const queries = groups.map(
+        (group) =>
+          `SELECT grp FROM ${t.ticket} FORCE INDEX (line) WHERE grp = ${literal(group)} AND state < ${literal(TicketState.running)} LIMIT 1`,
+      )
+      if (queries.length === 0) return []
+      return (await readerOf(context, 'look for tickets')(unionOf(queries))).map(({ grp }) => text(grp))
+    },
     read: (query) => readTicketLine(context, query),
     take: (lease, group, requests) =>
       Unit.run(context, { doing: 'take tickets' }, (unit) => take(unit, lease, group, requests)),
-    call: (group, tickets, terms) =>
-      Unit.run(context, { doing: 'call tickets' }, (unit) => call(unit, group, tickets, terms)),
+    wake: (group, tickets, terms) =>
+      Unit.run(context, { doing: 'wake tickets' }, (unit) => wake(unit, group, tickets, terms)),
     drop: (lease, step) =>
       Unit.run(context, { doing: 'drop a ticket' }, async (unit) => {
         const job = await unit.lockLeased(lease)
@@ -120,22 +128,22 @@ async function take(
   return started
 }
 
-async function call(
+async function wake(
   unit: Unit,
   group: string,
   tickets: readonly TicketId[],
   { version, reserveMs }: { readonly version: number; readonly reserveMs: number },
 ): Promise<boolean> {
   const { t, own } = unit
-  const cell = await lockCell(own.run, t, callCellOf(group))
+  const cell = await lockCell(own.run, t, wakeCellOf(group))
   if ((cell.doc ?? 0) !== version) return false
-  own.defer(saveCell(t, callCellOf(group), version + 1))
+  own.defer(saveCell(t, wakeCellOf(group), version + 1))
   const woken = new Set<number>()
   for (const some of inChunks(tickets)) {
     const seqs = some.map(({ sequence }) => Number(sequence))
     const found = await unit.read(`SELECT seq, name FROM ${t.ticket} FORCE INDEX (PRIMARY)
       WHERE (${some.map(({ sequence, step }) => `(${isTicket(Number(sequence), step)})`).join(' OR ')})
-        AND grp = ${literal(group)} AND state < ${literal(TicketState.called)} FOR UPDATE SKIP LOCKED`)
+        AND grp = ${literal(group)} AND state < ${literal(TicketState.woken)} FOR UPDATE SKIP LOCKED`)
     const queued = await unit.read(`SELECT seq FROM ${t.queue} FORCE INDEX (PRIMARY)
       WHERE ${isAmong('seq', seqs, literal)} AND ${isAmong('state', [State.waiting, State.leased], literal)}`)
     const jobs = new Set(queued.map(({ seq }) => integer(seq)))
@@ -145,7 +153,7 @@ async function call(
       // An instance that expects schema version 2 leaves the tickets of a job that it ends.
       if (!jobs.has(seq)) own.defer(`DELETE FROM ${t.ticket} ${where}`)
       else {
-        own.defer(`UPDATE ${t.ticket} SET state = ${literal(TicketState.called)},
+        own.defer(`UPDATE ${t.ticket} SET state = ${literal(TicketState.woken)},
           reserved_until = ${literal(cell.now + micros(reserveMs))} ${where}`)
         woken.add(seq)
       }

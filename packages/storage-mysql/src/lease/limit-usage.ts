@@ -48,7 +48,7 @@ export interface Usage {
   readonly leased: Map<string, number>
   /** The slots of running steps. */
   readonly running: Map<string | null, number>
-  /** The costs of the called tickets to which lease calls leave a slot and tokens. */
+  /** The costs of the woken tickets to which lease calls leave a slot and tokens. */
   readonly reserved: Map<string | null, number[]>
   /** In milliseconds. */
   readonly heldUntil: ReadonlyMap<string | null, number>

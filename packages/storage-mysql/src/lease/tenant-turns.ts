@@ -22,6 +22,8 @@ import { candidateOf, filterOf, type Candidate, type Sight } from './look.ts'
 export interface FairSight extends Sight {
   /** If tenants with due rows are at their limits, how long the first of them has to wait. */
   readonly waitsMs: readonly number[]
+  /** Whether a walk has ended among tenants that the next one skips. */
+  readonly reachesFurther?: boolean
 }
 
 /** The statements that one walk may take. Each reaches at least one tenant. */
@@ -68,7 +70,7 @@ export class TenantTurns {
     )
     // Lost rows go first, so that other rows of its tenant do not take every token from a suspect.
     const candidates = sight.front.filter(({ line }) => line === Line.lost)
-    let hasMore = false
+    let [hasMore, reachesFurther] = [false, false]
     for (const { line, front, isCut } of lines) {
       const walk = isCut ? await this.#walk(request, line, limited, count) : { rows: [], hasMore: false }
       const unseen = turnsOf(walk.rows).filter((turn) => !waitsMs.has(turn))
@@ -76,10 +78,12 @@ export class TenantTurns {
       const blocked = front.filter((one) => one.line !== line)
       candidates.push(...this.#interleave(request, line, isCut ? [...walk.rows, ...blocked] : front))
       hasMore ||= walk.hasMore
+      reachesFurther ||= walk.hasMore && unseen.some((turn) => limited.has(turn))
     }
     return {
       ...sight,
       hasMore,
+      reachesFurther,
       candidates: candidates.filter(({ tenant }) => !limited.has(tenant)),
       waitsMs: limited.size === 0 ? [] : [Math.max(1, Math.ceil(limited.firstDueAt() - performance.now()))],
     }

@@ -1,7 +1,7 @@
 /* Reads the tickets of a group without locks, for `LimitStore.read`. */
 import type { Priority } from '@litebus/core'
 import type { Ticket, TicketLine, TicketQuery } from '@litebus/core/adapter'
-import { maxCalledTickets, priorities } from '@litebus/core/internal'
+import { maxWokenTickets, priorities } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
@@ -10,14 +10,14 @@ import { integer, integerOrNull, parsed, text, type Read, type Row } from '../sq
 import { counterOf, readUsage, type TicketDocument } from './limit-usage.ts'
 
 /** The cell with the `version` of a group's line. */
-export function callCellOf(group: string): string {
+export function wakeCellOf(group: string): string {
   return nameOf('calls', group)
 }
 
 /** The rows that one statement of a walk reads. It then skips to the next key, however many tickets the last one has. */
 const pageSize = 64
 
-const columns = `SELECT seq, limit_key, position, job_grp = grp AS is_own, reserved_until - ${now} AS reserved_for, doc`
+const columns = `SELECT seq, limit_key, position, job_grp, reserved_until - ${now} AS reserved_for, doc`
 
 export async function readTicketLine(context: Context, query: TicketQuery): Promise<TicketLine> {
   const { ticket, cell } = context.t
@@ -26,14 +26,14 @@ export async function readTicketLine(context: Context, query: TicketQuery): Prom
   const from = (index: string): string =>
     `FROM ${ticket} FORCE INDEX (${index}) WHERE grp = ${literal(group)}`
   const inLine = (priority: Priority): string => `${from('line')} AND state = ${literal(Line[priority])}`
-  // The version comes first, so that it is out of date if a call commits during the later statements.
+  // The version comes first, so that it is out of date if a wake commits during the later statements.
   const [head] =
-    await read(`SELECT (SELECT doc FROM ${cell} WHERE name = ${binary(callCellOf(group))}) AS version,
+    await read(`SELECT (SELECT doc FROM ${cell} WHERE name = ${binary(wakeCellOf(group))}) AS version,
     ${priorities.map((priority) => `EXISTS (SELECT 1 ${inLine(priority)}) AS has_${priority}`).join()}`)
   const queries = [
     `${columns} ${from('PRIMARY')} AND ${isAmong('seq', sequences.map(Number), literal)} AND state <> ${literal(TicketState.running)}`,
     `${columns} ${from('called')} AND reserved_until > ${now} - ${literal(micros(query.lapsedMs))}
-    ORDER BY reserved_until DESC LIMIT ${literal(maxCalledTickets)}`,
+    ORDER BY reserved_until DESC LIMIT ${literal(maxWokenTickets)}`,
   ]
   const rows: Row[] = []
   const cutAt: Record<string, string> = {}
@@ -88,7 +88,7 @@ function ticketOf(row: Row): Ticket {
   const reservedFor = integerOrNull(row.reserved_for)
   return {
     ...{ sequence: text(row.seq), step, key: text(row.limit_key), cost, priority },
-    isOwn: integer(row.is_own) === 1,
+    jobGroup: text(row.job_grp),
     position: integer(row.position),
     ...(reservedFor !== null && { reservedForMs: reservedFor / 1000 }),
   }

@@ -1,6 +1,6 @@
 /* The table `control`, which has the pauses and the changes of limits. The last row of each scope is in effect. */
 import type { ControlChange, ControlLog, LimitChange, Listed, ListRange } from '@litebus/core/adapter'
-import { completeControlLog, controlRetentionMs, definedOptions } from '@litebus/core/internal'
+import { coalesce, completeControlLog, controlRetentionMs, definedOptions } from '@litebus/core/internal'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { allOf, beyond, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'
@@ -11,13 +11,15 @@ const kinds = { pause: 0, limit: 1 } as const
 export function createControlLog(context: Context): ControlLog {
   const states = createLog<ControlChange>(context, kinds.pause)
   const limits = createLog<LimitChange>(context, kinds.limit)
+  // The groups of a process ask at the same moment, and share one statement.
+  const latestLimits = coalesce(() => limits.latest())
   return {
     ...completeControlLog({
       record: (change) => states.add(change.group, () => change),
       pauses: async () => (await states.latest()).filter(({ state }) => state !== 'running'),
       history: states.history,
     }),
-    desiredLimits: async (group) => (await limits.latest(group))[0]?.override,
+    desiredLimits: async (group) => (await latestLimits()).find((change) => change.group === group)?.override,
     limits: {
       record: (change, patch) =>
         limits.add(change.group, (last) => {
@@ -33,8 +35,8 @@ export function createControlLog(context: Context): ControlLog {
 
 /** The changes of one kind. */
 interface Log<T> {
-  /** The last change of each scope, or of one, oldest first. */
-  latest(scope?: string): Promise<T[]>
+  /** The last change of each scope, oldest first. */
+  latest(): Promise<T[]>
   /** Adds the change that `rule` makes of the last one. The scope of the whole service is undefined. */
   add(scope: string | undefined, rule: (last: T | undefined) => Omit<T, 'at'>): Promise<void>
   readonly history: (range: ListRange) => Promise<Listed<T>[]>
@@ -52,7 +54,7 @@ function createLog<T extends { readonly at: Date }>(context: Context, kind: numb
         JOIN (SELECT MAX(n) AS n FROM ${t.control} WHERE ${isOf(scope)} GROUP BY scope) latest USING (n) ORDER BY n`)
     ).map(changeOf)
   return {
-    latest: (scope) => latest(read, scope),
+    latest: () => latest(read),
     async add(given, rule) {
       await ready()
       const scope = given ?? ''

@@ -1,8 +1,8 @@
 import type { Names } from '../sql/names.ts'
 import { createTable } from './tables.ts'
 
-/** The column `state` of a ticket. An uncalled ticket has the line of its priority there. */
-export const TicketState = { called: 3, running: 4 } as const
+/** The column `state` of a ticket. An unwoken ticket has the line of its priority there. */
+export const TicketState = { woken: 3, running: 4 } as const
 
 /** The statements of schema version 3. Each can be repeated, and packages that expect version 2 keep working after it. */
 export function thirdVersion({ inbox }: Names): readonly string[] {

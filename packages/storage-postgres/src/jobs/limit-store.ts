@@ -1,7 +1,7 @@
 import type { Charge, LimitCounter, LimitStore, Ticket, TicketLine } from '@litebus/core/adapter'
 import { defaultGroup, laterHold, priorities } from '@litebus/core/internal'
 import { limitValues } from '../lease/lease-context.ts'
-import { isUncalled } from '../schema/current/ticket-rows.ts'
+import { isUnwoken } from '../schema/current/ticket-rows.ts'
 import { priorityCodes, storedGroup } from '../sql/stored-message.ts'
 import type { JobParts } from './job-store.ts'
 
@@ -15,6 +15,7 @@ type StoredTicket = readonly [
   priority: number,
   isOwn: boolean,
   reservedForMs: number | null,
+  jobGroup: string,
 ]
 
 /** The answer of the SQL function `read_tickets`. */
@@ -94,10 +95,22 @@ export function createLimitStore({
       const [count] = await firstRow(
         'read',
         'count tickets',
-        `select least(count(*), $2::integer)::text from (${among(isUncalled)} union all ${among('k.reserved_until is not null')}) k`,
+        `select least(count(*), $2::integer)::text from (${among(isUnwoken)} union all ${among('k.reserved_until is not null')}) k`,
         [storedGroup(group), limit],
       )
       return Number(count)
+    },
+    async findWaiting(groups) {
+      const first = (condition: string, order: string): string =>
+        `(select true from ${ticket} k where k.group_name = g.name and ${condition} order by ${order} limit 1)`
+      await ready()
+      const rows = await database.poll(
+        'look for tickets',
+        `select g.name from unnest($1::text[]) g(name)
+        where coalesce(${first(isUnwoken, 'k.priority, k.limit_key')}, ${first('k.reserved_until is not null', 'k.reserved_until desc')})`,
+        [groups.map((group) => storedGroup(group))],
+      )
+      return groups.filter((group) => rows.some(([name]) => name === storedGroup(group)))
     },
     async read({ group, after, maxKeys, maxPerKey, keys, sequences, lapsedMs }) {
       const [line] = await firstRow(
@@ -122,10 +135,10 @@ export function createLimitStore({
       )
       return started == null ? undefined : (JSON.parse(started) as boolean[])
     },
-    async call(group, tickets, { version, reserveMs }) {
+    async wake(group, tickets, { version, reserveMs }) {
       const [isApplied] = await firstRow(
         'run',
-        'call tickets',
+        'wake tickets',
         `select ${axis.fn('call_tickets')}($1, $2::bigint, $3::bigint[], $4::text[], $5)::text`,
         [
           storedGroup(group),
@@ -163,7 +176,17 @@ function lineOf({ version, cuts, tickets, counter, counters }: StoredLine): Tick
   }
 }
 
-function ticketOf([sequence, step, key, cost, position, code, isOwn, reservedForMs]: StoredTicket): Ticket {
+function ticketOf([
+  sequence,
+  step,
+  key,
+  cost,
+  position,
+  code,
+  ,
+  reservedForMs,
+  jobGroup,
+]: StoredTicket): Ticket {
   const priority = byCode[code] ?? 'normal'
   return {
     sequence,
@@ -172,7 +195,7 @@ function ticketOf([sequence, step, key, cost, position, code, isOwn, reservedFor
     cost,
     position,
     priority,
-    isOwn,
+    jobGroup: jobGroup || defaultGroup,
     ...(reservedForMs !== null && { reservedForMs }),
   }
 }

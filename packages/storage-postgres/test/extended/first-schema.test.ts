@@ -78,7 +78,7 @@ describe('a database of the first version', () => {
   })
 
   it('keeps every message in its state', async () => {
-    expect(await storage.schema.migrate()).toEqual({ installed: 10, expected: 10 })
+    expect(await storage.schema.migrate()).toEqual({ installed: 11, expected: 11 })
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     const { records } = await storage.inbox.query({})
     expect(Object.fromEntries(records.map(({ message, state }) => [message.contractName, state]))).toEqual({
@@ -100,7 +100,7 @@ describe('a database of the first version', () => {
   it('refuses packages of the first version', async () => {
     // They accept the schema only if its highest version is their own.
     const { rows } = await pool.query(`select max(version)::int as version from "${schema}".migration`)
-    expect(rows).toEqual([{ version: 10 }])
+    expect(rows).toEqual([{ version: 11 }])
   })
 
   it('grants the new objects, except enqueue, to the roles that had the old ones', async () => {

@@ -74,7 +74,7 @@ describe('the schema manager', () => {
       code: 'STORE_UNAVAILABLE',
       message: expect.stringContaining('migrate first') as unknown,
     })
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 10 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 11 })
   })
 
   it('refuses a newer schema and leaves it alone', async () => {
@@ -100,7 +100,7 @@ describe('the schema manager', () => {
         code: 'STORE_UNAVAILABLE',
         message: expect.stringContaining('encoding UTF8, found LATIN1') as unknown,
       })
-      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 10 })
+      expect(await storage.schema.version()).toEqual({ installed: 0, expected: 11 })
     } finally {
       await storage.close()
       await sql(`drop database ${name}`)
@@ -170,7 +170,7 @@ describe('the schema manager', () => {
         ).rowCount === 1,
     )
     await other.query(`alter schema ${schema}_hidden rename to ${schema}; commit`)
-    expect(await migrating).toEqual({ installed: 10, expected: 10 })
+    expect(await migrating).toEqual({ installed: 11, expected: 11 })
   })
 
   it('prints what it would run, and accepts what was run by hand', async () => {

@@ -2,7 +2,7 @@ import { retry } from '@litebus/core'
 import { createLogThrottle, errorFields, type RetryResult } from '@litebus/core/adapter'
 import { failureOfResult, isolateLogger } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
-import type { GroupLimits } from '../step-gate.ts'
+import type { GroupLimits } from '../step-limiter.ts'
 
 /** The length of a hold whose `afterMs` is not a number, as when a response lacks `Retry-After`. */
 const defaultHoldMs = 1000

@@ -1,4 +1,4 @@
-/* Connects the limits of groups with steps and holds. `gate.ts` admits the steps. */
+/* Connects the limits of groups with steps and holds. `limiter.ts` admits the steps. */
 import { noTelemetry } from '@litebus/core'
 import {
   createLogThrottle,
@@ -18,18 +18,21 @@ import type { Feature } from '../../background/feature.ts'
 import { tickMs, type Task } from '../../background/tasks.ts'
 import type { WorkerOptions } from '../../plan/bus-options.ts'
 import type { BusPlan } from '../../plan/plan.ts'
-import type { GroupLimits } from '../step-gate.ts'
-import { Gate } from './gate.ts'
+import type { GroupLimits } from '../step-limiter.ts'
+import { Limiter } from './limiter.ts'
 import { createHold } from './holds.ts'
 import { MessageTurns } from './message-turns.ts'
 
 /** The limits of one store. */
 export interface Limits<TTransaction> extends GroupLimits, Feature<TTransaction> {
-  /** Gives each gate a pass, and resolves with the time until one can admit a step: 0 if one has called a job. */
+  /** Gives each limiter a pass, and resolves with the time until one can admit a step: 0 if one has woken a job. */
   pass(): Promise<number>
-  /** The number of tickets that the gates have called. */
-  calls(): number
+  /** The number of tickets that the limiters have woken. */
+  wakes(): number
 }
+
+/** The pass of each second is left out if another has begun less than this long ago. */
+const restMs = 0.75 * tickMs
 
 type Configured = Pick<
   WorkerOptions<never>,
@@ -64,7 +67,7 @@ export function createLimits<TTransaction>(
   const processors = new Map<string, LimitedProcessor & { readonly turns: MessageTurns }>()
   /** The pauses and limits of the groups that have no processor to follow them. */
   const controls = new Map<string, OperatorControl>()
-  const gates = new Map<string, Gate>()
+  const limiters = new Map<string, Limiter>()
   const gauges = new Map<string, ReturnType<typeof createBacklogGauge>>()
   const throttle = createLogThrottle(clock, 60_000)
 
@@ -73,19 +76,19 @@ export function createLimits<TTransaction>(
     controls.getOrInsertComputed(group, () => {
       const { control } = storage.given
       const settings = { ...configured.get(group), concurrency: 0, control, group, clock, logger }
-      return createOperatorControl(
-        { ...settings, name: `steps-${group}`, store: storage.inbox },
-        () => undefined,
+      return createOperatorControl({ ...settings, name: `steps-${group}`, store: storage.inbox }, (_, key) =>
+        limiters.get(group)?.reconsider(key),
       )
     })
-  const gateOf = (group: string): Gate =>
-    gates.getOrInsertComputed(group, () => {
+  const limiterOf = (group: string): Limiter =>
+    limiters.getOrInsertComputed(group, () => {
       const { rateLimit, tenantLimits, fairTenants = false } = configured.get(group) ?? {}
-      return new Gate({
+      return new Limiter({
         ...{ group, clock, isManual, store: storage.inbox.limits, control: controlOf(group) },
         configuredMax: rateLimit?.max,
         hasKeys: fairTenants || tenantLimits !== undefined,
         messages: processors.get(group)?.turns,
+        expectWoken: (jobGroup, sequences) => processors.get(jobGroup)?.expectWoken(sequences),
         onError(error) {
           const count = throttle(group)
           if (count > 0)
@@ -103,20 +106,46 @@ export function createLimits<TTransaction>(
   ]
   const has: GroupLimits['has'] = (group, limit) => limitsOf(group).some((one) => one[limit] !== undefined)
 
-  async function pass(): Promise<number> {
-    for (const group of polled) gateOf(group)
-    // As for a processor, the last known settings stay in effect after a failed read.
-    await Promise.allSettled([...controls.values()].map((control) => control.read()))
-    const active = [...gates].filter(([group, { hasBacklog }]) => hasBacklog || polled.includes(group))
-    return Math.min(...(await Promise.all(active.map(([, gate]) => gate.pass()))))
+  /** As for a processor, the last known settings stay in effect after a failed read. */
+  const readControls = (): Promise<unknown> =>
+    Promise.allSettled([...controls.values()].map((control) => control.read()))
+  const activeLimiters = (): [string, Limiter][] => {
+    for (const group of polled) limiterOf(group)
+    return [...limiters].filter(([group, { hasBacklog }]) => hasBacklog || polled.includes(group))
   }
+
+  const wakes = (): number => limiters.values().reduce((sum, limiter) => sum + limiter.wakes, 0)
+  let reportedWakes = 0
+
+  async function pass(): Promise<number> {
+    const active = activeLimiters()
+    await readControls()
+    const answersOf = (): number => active.reduce((sum, [group]) => sum + controlOf(group).answers, 0)
+    const answers = answersOf()
+    const waitMs = Math.min(...(await Promise.all(active.map(([, limiter]) => limiter.pass()))))
+    // The steps of a key whose plan is being looked up are due work too.
+    const lookups = active.flatMap(([group]) => controlOf(group).nextAnswer() ?? [])
+    if (waitMs > 0 && lookups.length > 0) await Promise.race(lookups)
+    // A pass that the end of a step or a lookup has caused may have woken jobs since the caller last ran any.
+    const hasWoken = reportedWakes !== (reportedWakes = wakes())
+    return hasWoken || lookups.length > 0 || answersOf() !== answers ? 0 : waitMs
+  }
+  let ticks = 0
   const task: Task = {
     name: 'limits',
     everyMs: tickMs,
     skipsDrain: true,
     async run() {
-      await pass()
-      for (const [group, { obstacle }] of gates)
+      const resting = activeLimiters().filter(([, { passedAt }]) => clock.monotonic() - passedAt >= restMs)
+      const idle = resting.flatMap(([group, { hasBacklog }]) => (hasBacklog ? [] : group))
+      const [waiting] = await Promise.all([
+        idle.length === 0 ? idle : storage.inbox.limits.findWaiting(idle),
+        // Like a processor, a group of steps reads the settings of operators every two seconds.
+        ticks++ % 2 === 0 && readControls(),
+      ])
+      const due = resting.filter(([group, { hasBacklog }]) => hasBacklog || waiting.includes(group))
+      await Promise.all(due.map(([, limiter]) => limiter.pass()))
+      for (const [group, { obstacle }] of limiters)
         if (ofSteps.has(group)) gaugeOf(group).leased({ ...obstacle, more: false })
     },
   }
@@ -130,7 +159,7 @@ export function createLimits<TTransaction>(
     )
   const reportOf = (group: string): StepLimitReport => {
     const { limits, override, configuredLimits } = controlOf(group).report()
-    const { limitedBy, hasLimitedTenants } = gates.get(group)?.obstacle ?? {}
+    const { limitedBy, hasLimitedTenants } = limiters.get(group)?.obstacle ?? {}
     return {
       isPaused: controlOf(group).isPaused,
       group,
@@ -144,11 +173,11 @@ export function createLimits<TTransaction>(
   return {
     find: (label) => [storedNameOf(label)].find((group) => hasAnyLimit(configured.get(group) ?? {})),
     has,
-    gateOf,
+    limiterOf,
     drop: (lease, step) => storage.inbox.limits.drop(lease, step),
     hold: createHold(plan, { has, isLimited: (group) => limitsOf(group).some(hasAnyLimit) }),
     pass,
-    calls: () => gates.values().reduce((sum, { calls }) => sum + calls, 0),
+    wakes,
     tasks: hasWorkflows ? [task] : [],
     workerWiring: ({ name: group }) => ({
       shareLimits(processor) {
@@ -156,15 +185,18 @@ export function createLimits<TTransaction>(
         processors.set(group, { ...processor, turns })
         return {
           beforeLease: () =>
-            gates.get(group)?.hasBacklog === true && !turns.isDue ? gateOf(group).passQuietly() : undefined,
+            limiters.get(group)?.hasBacklog === true && !turns.isDue
+              ? limiterOf(group).passQuietly()
+              : undefined,
           leased: turns.leased.bind(turns),
+          onControl: (_, key) => limiters.get(group)?.reconsider(key),
         }
       },
     }),
     async flush(budgetMs) {
       for (const gauge of gauges.values()) gauge.close()
-      if (gates.size === 0) return
-      const closed = Promise.all(gates.values().map((gate) => gate.close()))
+      if (limiters.size === 0) return
+      const closed = Promise.all(limiters.values().map((limiter) => limiter.close()))
       await withTimeoutOr(closed, { clock, limitMs: Math.min(1000, budgetMs / 6) }, [])
     },
     describe: () =>

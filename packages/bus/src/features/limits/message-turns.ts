@@ -1,6 +1,6 @@
 /*
  * Makes the messages and the steps of one group take turns. Otherwise the side that frees a slot would always take it again, and
- * the gate, which chooses a step shortly before its token, would get every token.
+ * the limiter, which chooses a step shortly before its token, would get every token.
  */
 import type { Clock } from '@litebus/core'
 import { withTimeoutOr, type LeaseBatch } from '@litebus/core/adapter'
@@ -8,7 +8,7 @@ import type { LimitedProcessor } from '@litebus/processing/internal'
 
 /** A processor that waits for a limit polls more often than this. After that time, it is busy or paused instead. */
 const waitingMs = 3000
-/** How long the gate waits for the lease call of the messages. */
+/** How long the limiter waits for the lease call of the messages. */
 const longestTurnMs = 100
 
 export class MessageTurns {
@@ -24,9 +24,14 @@ export class MessageTurns {
     this.#clock = clock
   }
 
-  /** Whether messages wait for the limits, and the next slot or token is theirs. */
+  /** Whether messages wait for the limits. */
+  get areWaiting(): boolean {
+    return this.#clock.monotonic() < this.#waitingUntil
+  }
+
+  /** Whether the next slot or token is theirs. */
   get goesFirst(): boolean {
-    return this.isDue && this.#clock.monotonic() < this.#waitingUntil
+    return this.isDue && this.areWaiting
   }
 
   leased({ envelopes, more, limitedBy, hasLimitedTenants }: LeaseBatch): void {

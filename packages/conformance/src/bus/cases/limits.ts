@@ -36,7 +36,7 @@ const read = (inbox: InboxStore, more: Partial<TicketQuery> = {}) =>
   })
 
 /** Adds a due job to the group `own`, with a reservation in the group `limiting`. */
-async function aCalledJob(inbox: InboxStore, own: string, limiting: string): Promise<Lease> {
+async function aWokenJob(inbox: InboxStore, own: string, limiting: string): Promise<Lease> {
   await append(inbox, 1, { group: own, tenantId: 'acme' })
   const leases = (await leaseAll(inbox, { group: own })).map(({ lease }) => lease)
   const job = leases.at(-1)
@@ -44,7 +44,7 @@ async function aCalledJob(inbox: InboxStore, own: string, limiting: string): Pro
   await inbox.limits.take(job, limiting, [waiting('a', 'acme')])
   await inbox.release(leases)
   const terms = { version: (await read(inbox, { group: limiting })).version, reserveMs: hourMs }
-  ok(await inbox.limits.call(limiting, [{ sequence: job.sequence, step: 'a' }], terms))
+  ok(await inbox.limits.wake(limiting, [{ sequence: job.sequence, step: 'a' }], terms))
   return job
 }
 
@@ -234,25 +234,53 @@ export const limitCases: readonly BusCase[] = [
   },
   {
     concern,
-    title: 'a call wakes its job and keeps leases from its slot, unless another call has come first',
+    title:
+      'a woken ticket makes its job due and keeps leases from its slot, unless another wake has come first',
     async run({ storage: { inbox } }) {
-      const [called, left] = [await aJob(inbox), await aJob(inbox)]
-      for (const job of [called, left]) await inbox.limits.take(job, group, [waiting('a')])
-      await inbox.release([called, left], { delayMs: hourMs })
+      const [woken, left] = [await aJob(inbox), await aJob(inbox)]
+      for (const job of [woken, left]) await inbox.limits.take(job, group, [waiting('a')])
+      await inbox.release([woken, left], { delayMs: hourMs })
       const terms = { version: (await read(inbox)).version, reserveMs: hourMs }
-      const call = ({ sequence }: Lease) => inbox.limits.call(group, [{ sequence, step: 'a' }], terms)
-      deepStrictEqual([await call(called), await call(left)], [true, false])
+      const wake = ({ sequence }: Lease) => inbox.limits.wake(group, [{ sequence, step: 'a' }], terms)
+      deepStrictEqual([await wake(woken), await wake(left)], [true, false])
       deepStrictEqual(
         (await leaseAll(inbox, {})).map(({ lease }) => lease.id),
-        [called.id],
+        [woken.id],
       )
       const { tickets } = await read(inbox)
       deepStrictEqual(
         tickets.filter((one) => (one.reservedForMs ?? 0) > 0).map((one) => one.sequence),
-        [called.sequence],
+        [woken.sequence],
       )
       await append(inbox, 3, { group })
       deepStrictEqual((await leaseAll(inbox, { group, globalConcurrency: 2 })).length, 1)
+    },
+  },
+  {
+    concern,
+    title:
+      'a request for woken jobs leases only those from behind a backlog, within the limits of their group',
+    async run({ storage: { inbox } }) {
+      const jobs = [
+        await aJob(inbox),
+        await aJob(inbox, { orderingKey: 'k' }),
+        await aJob(inbox),
+        await aJob(inbox),
+      ]
+      for (const job of jobs) await inbox.limits.take(job, group, [waiting('a')])
+      await inbox.release(jobs, { delayMs: hourMs })
+      await append(inbox, 5)
+      deepStrictEqual(await inbox.limits.findWaiting([group, 'default']), [group])
+      const woken = jobs.map(({ sequence }) => sequence)
+      const tickets = woken.slice(0, 3).map((sequence) => ({ sequence, step: 'a' }))
+      ok(await inbox.limits.wake(group, tickets, { version: (await read(inbox)).version, reserveMs: hourMs }))
+      const leaseWoken = async (more = {}) =>
+        (await inbox.lease(aRequest({ woken, ...more }))).envelopes.map(({ lease }) => lease.sequence)
+      deepStrictEqual(await leaseWoken({ group }), [])
+      const first = await leaseWoken({ globalConcurrency: 1 })
+      deepStrictEqual(first.length, 1)
+      deepStrictEqual(new Set([...first, ...(await leaseWoken())]), new Set(woken.slice(0, 3)))
+      deepStrictEqual((await leaseAll(inbox, {})).length, 5)
     },
   },
   ...Object.entries({
@@ -261,11 +289,11 @@ export const limitCases: readonly BusCase[] = [
     tokens: { rateLimit: { ...rateLimit, burst: 1 } },
   }).map(([name, limits]): BusCase => ({
     concern,
-    title: `if called jobs of two groups have reserved each other's ${name}, the oldest job is leased`,
+    title: `if woken jobs of two groups have reserved each other's ${name}, the oldest job is leased`,
     async run({ storage: { inbox } }) {
-      const old = await aCalledJob(inbox, 'erp', 'crm')
-      await aCalledJob(inbox, 'crm', 'erp')
-      await aCalledJob(inbox, 'erp', 'crm')
+      const old = await aWokenJob(inbox, 'erp', 'crm')
+      await aWokenJob(inbox, 'crm', 'erp')
+      await aWokenJob(inbox, 'erp', 'crm')
       deepStrictEqual(await leaseAll(inbox, { group: 'crm', ...limits }), [])
       deepStrictEqual(
         (await leaseAll(inbox, { group: 'erp', ...limits })).map(({ lease }) => lease.id),
@@ -279,10 +307,10 @@ export const limitCases: readonly BusCase[] = [
     async run({ storage: { inbox } }) {
       const leasedIn = async (one: string) =>
         (await leaseAll(inbox, { group: one, globalConcurrency: 1 })).length
-      await aCalledJob(inbox, 'erp', 'crm')
-      await aCalledJob(inbox, 'shop', 'erp')
+      await aWokenJob(inbox, 'erp', 'crm')
+      await aWokenJob(inbox, 'shop', 'erp')
       deepStrictEqual(await leasedIn('erp'), 0)
-      await aCalledJob(inbox, 'crm', 'shop')
+      await aWokenJob(inbox, 'crm', 'shop')
       deepStrictEqual([await leasedIn('crm'), await leasedIn('erp')], [0, 1])
     },
   },

@@ -35,9 +35,9 @@ export interface TicketTerms extends Pick<TicketId, 'step'> {
 export interface Ticket extends TicketId, TicketTerms {
   /** That of its job. */
   readonly priority: Priority
-  /** Whether its job is in the group of the ticket. */
-  readonly isOwn: boolean
-  /** Present once it has been called: the rest of its reservation, which is negative after that has ended. */
+  /** The group of its job. */
+  readonly jobGroup: string
+  /** Present once it has been woken: the rest of its reservation, which is negative after that has ended. */
   readonly reservedForMs?: number | undefined
 }
 
@@ -45,17 +45,17 @@ export interface Ticket extends TicketId, TicketTerms {
 export interface TicketQuery {
   /** The limiting group. */
   readonly group: string
-  /** For each priority, the keys that have uncalled tickets are read from after this one, in byte order, wrapping around. */
+  /** For each priority, the keys that have unwoken tickets are read from after this one, in byte order, wrapping around. */
   readonly after: Readonly<Record<Priority, string>>
   /** How many of those keys are read at most. */
   readonly maxKeys: number
-  /** How many uncalled tickets of a key and priority are read, in the order of `sequence` and `position`. */
+  /** How many unwoken tickets of a key and priority are read, in the order of `sequence` and `position`. */
   readonly maxPerKey: number
   /** These keys are read too. */
   readonly keys: readonly string[]
   /** All tickets of the jobs with these sequences are read too. */
   readonly sequences: readonly string[]
-  /** So are the 1000 last called tickets, unless their reservation has been over for this long. */
+  /** So are the 1000 last woken tickets, unless their reservation has been over for this long. */
   readonly lapsedMs: number
 }
 
@@ -69,7 +69,7 @@ export interface TicketLine {
   readonly counter: LimitCounter
   /** The counters of the keys of the query and of `tickets`. */
   readonly counters: ReadonlyMap<string, LimitCounter>
-  /** Changes with each `call` that applies. */
+  /** Changes with each `wake` that applies. */
   readonly version: number
 }
 
@@ -110,7 +110,7 @@ export interface LimitReader {
  * of a job are deleted when it leaves the queue.
  *
  * `MessageStore.lease` respects all of this if its request has a limit. It takes nothing during a hold, counts the slots of
- * running steps, and leaves a slot and `cost` tokens to each ticket that has a reservation and is not `isOwn`.
+ * running steps, and leaves a slot and `cost` tokens to each ticket that has a reservation and a job in another group.
  *
  * The exception is a circle of reservations, in which no job could be leased. Group A waits for group B if a job of B has a
  * reservation in A. Lease calls of A ignore the reservations of B's jobs if a job of A is older than all of them, by `sequence`,
@@ -120,10 +120,12 @@ export interface LimitReader {
 export interface LimitStore extends LimitReader {
   /** Holds a group, or one key in it. A hold that ends later stays. */
   hold(group: string, key: string | undefined, forMs: number): Promise<void>
+  /** Selects the groups in which steps wait, with one statement. */
+  findWaiting(groups: readonly string[]): Promise<readonly string[]>
   /** Reads tickets and counters. It takes no lock, so they may have changed before the next call. */
   read(query: TicketQuery): Promise<TicketLine>
   /**
-   * Starts steps of a leased job, one after another, and stores an uncalled ticket for each request that does not start.
+   * Starts steps of a leased job, one after another, and stores an unwoken ticket for each request that does not start.
    * Returns whether each has started, or undefined if the lease is lost.
    *
    * A request with `start` starts if neither counter is held, each `concurrency` has a free slot, and each bucket has half a
@@ -136,10 +138,10 @@ export interface LimitStore extends LimitReader {
     requests: readonly TicketRequest[],
   ): Promise<readonly boolean[] | undefined>
   /**
-   * Gives uncalled tickets a reservation, and makes their jobs due. Returns false and does nothing if the version of the line
-   * has changed, since another process has then called tickets for the same slots and tokens.
+   * Gives unwoken tickets a reservation, and makes their jobs due. Returns false and does nothing if the version of the line
+   * has changed, since another process has then woken tickets for the same slots and tokens.
    */
-  call(
+  wake(
     group: string,
     tickets: readonly TicketId[],
     terms: { readonly version: number; readonly reserveMs: number },

@@ -9,8 +9,8 @@ import { burstOf } from './lease-request.ts'
  */
 export const leastTokens = 0.5
 
-/** The most called tickets that `LimitStore.read` adds to its answer. */
-export const maxCalledTickets = 1000
+/** The most woken tickets that `LimitStore.read` adds to its answer. */
+export const maxWokenTickets = 1000
 
 /**
  * The tokens of a bucket now. It owes at most one period, even after its rate was lowered. The absolute value keeps a clock that
@@ -52,9 +52,12 @@ export function laterHold(
   return ofGroup > now ? { until: new Date(ofGroup) } : undefined
 }
 
-/** Sorts keys by their bytes, as the databases do. */
+const surrogate = /[^\0-\uFFFF]/u
+
+/** Sorts keys by their bytes, as the databases do. Only surrogate pairs have another order in JavaScript. */
 function compareKeys(a: string, b: string): number {
-  return Buffer.from(a).compare(Buffer.from(b))
+  if (surrogate.test(a) || surrogate.test(b)) return Buffer.from(a).compare(Buffer.from(b))
+  return a < b ? -1 : Number(a > b)
 }
 
 /** Sorts keys into the order of their turns: first those after the key that had the last turn, and then the others. */

@@ -1,16 +1,16 @@
 /*
- * The table of tickets; `LimitStore` has its rules. A ticket is uncalled, called (`reserved_until`), or running (`generation`). A
+ * The table of tickets; `LimitStore` has its rules. A ticket is unwoken, woken (`reserved_until`), or running (`generation`). A
  * running one has no lease of its own: it counts while its job has the lease of that generation.
  */
 import type { Names } from '../../sql/names.ts'
 import { isOver } from './line.ts'
 
-/** True for the uncalled tickets `k`. */
-export const isUncalled = 'k.reserved_until is null and k.generation is null'
+/** True for the unwoken tickets `k`. */
+export const isUnwoken = 'k.reserved_until is null and k.generation is null'
 
 export function ticketTable({ ticket, inbox }: Names): readonly string[] {
   const indexes = {
-    ticket_line: `(group_name, priority, limit_key, seq, position) where ${isUncalled.replaceAll('k.', '')}`,
+    ticket_line: `(group_name, priority, limit_key, seq, position) where ${isUnwoken.replaceAll('k.', '')}`,
     ticket_called: '(group_name, reserved_until) where reserved_until is not null',
     ticket_running: '(group_name, limit_key) where generation is not null',
   }

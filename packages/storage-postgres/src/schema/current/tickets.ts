@@ -4,14 +4,14 @@
  * Locks are taken in this order: the queue row of a job, the lock of a group, the mutex of a key, and then counters and tickets.
  * Lease calls only try the first three, and `call_tickets` skips locked tickets, so none of them can deadlock.
  */
-import { leastTokens, maxCalledTickets } from '@litebus/core/internal'
+import { leastTokens, maxWokenTickets } from '@litebus/core/internal'
 import type { Names } from '../../sql/names.ts'
 import { isolationGuard } from './function-parts.ts'
 import { heldForMs, leasedMessages, limitLock, tokens } from './group-limits.ts'
 import { lineSettings } from './line.ts'
 import { goneOwners } from './lost-leases.ts'
 import { limitColumns, tenantLock } from './tenant-counters.ts'
-import { isUncalled, runningSteps } from './ticket-rows.ts'
+import { isUnwoken, runningSteps } from './ticket-rows.ts'
 
 export function ticketFunctions(names: Names): readonly string[] {
   return [readTickets, takeTickets, callTickets, dropTickets].map((create) => create(names))
@@ -30,9 +30,9 @@ function counter(names: Names, key?: string): string {
 /** Returns a `TicketLine` as JSON, with arrays in place of objects. `p_after` has a key for each priority. */
 function readTickets(names: Names): string {
   const { ticket, groupLimit, inbox } = names
-  const inLine = `from ${ticket} k where k.group_name = p_group and k.priority = v_priority and ${isUncalled}`
+  const inLine = `from ${ticket} k where k.group_name = p_group and k.priority = v_priority and ${isUnwoken}`
   const asTicket = `json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.job_group = p_group,
-      1000 * date_part('epoch', k.reserved_until - v_now))`
+      1000 * date_part('epoch', k.reserved_until - v_now), k.job_group)`
   const asJson = `json_build_array(t.slots, t.tokens, 1000 * date_part('epoch', v_now - t.counted_at), ${heldForMs})`
   return `create or replace function ${inbox.fn('read_tickets')}(
   p_group text, p_after text[], p_max_keys integer, p_per_key integer, p_keys text[], p_seqs bigint[], p_lapsed_ms double precision
@@ -52,7 +52,7 @@ declare
 begin
   v_tickets := array(select ${asTicket} from ${ticket} k where k.seq = any (p_seqs) and (k.group_name = p_group and k.generation is null) is true)
     || array(select ${asTicket} from ${ticket} k where k.group_name = p_group and k.reserved_until > v_now - p_lapsed_ms * interval '1 millisecond'
-      order by k.reserved_until desc limit ${String(maxCalledTickets)});
+      order by k.reserved_until desc limit ${String(maxWokenTickets)});
   for v_priority in 0..2 loop
     v_keys := '{}';
     v_key := p_after[v_priority + 1];
@@ -173,7 +173,7 @@ begin
   with c as (
     update ${ticket} k set reserved_until = clock_timestamp() + p_reserve_ms * interval '1 millisecond'
     where k.ctid = any (array(select r.tid from unnest(p_seqs, p_steps) u(seq, step) cross join lateral (
-      select k.ctid as tid from ${ticket} k where k.seq = u.seq and k.step = u.step and (k.group_name = p_group and ${isUncalled}) is true
+      select k.ctid as tid from ${ticket} k where k.seq = u.seq and k.step = u.step and (k.group_name = p_group and ${isUnwoken}) is true
       for update skip locked) r))
     returning k.seq
   ) select array_agg(c.seq) into v_seqs from c;

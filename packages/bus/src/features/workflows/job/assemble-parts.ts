@@ -21,7 +21,7 @@ import type { BusPlan } from '../../../plan/plan.ts'
 import type { RunStore } from '../../../plan/storage.ts'
 import { inStep } from '../../../send/step-sends.ts'
 import { valueLimits } from '../../job-values.ts'
-import type { GroupLimits } from '../../step-gate.ts'
+import type { GroupLimits } from '../../step-limiter.ts'
 import { cancellationRuleOf, createCancellations } from '../calls/cancellations.ts'
 import type { ChangeReports } from './change-reports.ts'
 import type { Obstacles } from './obstacles.ts'
@@ -169,6 +169,7 @@ export function createPartsOf<TTransaction>(
         message: executionOf(context).message ?? {},
         clock,
         reach,
+        isInterrupted: () => run.isInterrupted,
       }),
       holdsTimeout: holdingInOrder(holdsTimeout, clock),
       holdsSleeps: holdsSleeps && onCancel !== undefined && job.cancelledAt === undefined,

@@ -25,7 +25,7 @@ import { watchOutsideSteps } from './outside-steps.ts'
 import { receiveMethod } from '../calls/receive.ts'
 import { RunEnd } from '../engine/run-end.ts'
 import type { RunParts, StepRules, Steps } from '../calls/run-parts.ts'
-import type { GroupLimits } from '../../step-gate.ts'
+import type { GroupLimits } from '../../step-limiter.ts'
 import { workflowRules } from './workflow-rules.ts'
 import { createPartsOf, endAsCancelled, type Leased } from './assemble-parts.ts'
 

@@ -1,10 +1,10 @@
-/* What workflows need from the limits of groups. `limits/gate.ts` explains how a step is admitted. */
+/* What workflows need from the limits of groups. `limits/limiter.ts` explains how a step is admitted. */
 import type { Priority } from '@litebus/core'
 import type { Lease, RetryResult, TicketTerms } from '@litebus/core/adapter'
 
 /**
  * What the lease of a job has taken from the limits of its own group, and can lend to a step there. Without the loan, a
- * concurrency of 1 would make the step wait for its own job. The gate changes these members.
+ * concurrency of 1 would make the step wait for its own job. The limiter changes these members.
  */
 export interface Loan {
   /** The key that the lease was counted under. */
@@ -21,10 +21,12 @@ export interface Ask extends TicketTerms {
   readonly priority: Priority
   /** Present if the job is in the group that it asks. */
   readonly loan: Loan | undefined
+  /** Whether it may wait a moment in its run, which it may not once that is interrupted or the step is aborted. */
+  readonly mayStay: () => boolean
 }
 
 /** Admits the steps of one group. */
-export interface StepGate {
+export interface StepLimiter {
   /** The key under which the group counts a `limitKey` or tenant: the empty one if it tells none apart. */
   keyOf(key: string): string
   /** The largest cost that fits into one period. */
@@ -48,7 +50,7 @@ export interface GroupLimits {
   find(label: string): string | undefined
   /** Whether the options give a group this limit, or an operator has given it to its processor in this bus. */
   has(group: string, limit: 'rateLimit' | 'tenantLimits'): boolean
-  gateOf(group: string): StepGate
+  limiterOf(group: string): StepLimiter
   /** Deletes the ticket that a step may have. */
   drop(lease: Lease, step: string): Promise<void>
   /** Stores the hold that a result of `postpone` asks for, and returns the result that applies. Never rejects. */

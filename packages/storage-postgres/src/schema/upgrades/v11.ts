@@ -1,0 +1,13 @@
+import type { Migration } from '../migration.ts'
+
+/** The upgrade to version 11. No row changes. */
+export const version11: Migration = {
+  version: 11,
+  name: 'leases of woken jobs',
+  isAdditive: true,
+  formerSignatures: ({ inbox, outbox }) =>
+    [inbox, outbox].map(
+      (axis) =>
+        `${axis.fn('lease')}(text, text[], text[], jsonb, jsonb, text, text, double precision, integer, integer, integer, bigint, bigint, boolean, bigint[], text, bigint, integer, jsonb, text[], bigint[], integer, boolean, boolean, bigint, double precision, boolean)`,
+    ),
+}
