@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, jest } from '@jest/globals'
-import { createBus, sendSignal, type Bus } from '@litebus/bus'
+import { createBus, sendSignal, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, silentLogger as logger, systemClock } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { child, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
@@ -29,7 +29,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     const data = scope.use(await testStorage(kind, 'shop'))
     const broker = memoryBroker()
     const waiting = defineHandler({ contract: child, handle: () => postpone({ afterMs: hour }) })
-    let restarted: Pick<Bus<unknown>, 'jobOf'> | undefined
+    let restarted: Pick<MessageBus<unknown>, 'jobOf'> | undefined
     let blocker: Promise<void> | undefined
     const cancelling = defineHandler({
       contract: withdrawn,

@@ -224,8 +224,8 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     for (const [change, undo, fault] of [
       [`create table ${schema}.orders ()`, `drop table ${schema}.orders`, 'found also orders'],
       [
-        `insert into ${schema}.migration (version, name) values (11, '')`,
-        `delete from ${schema}.migration where version = 11`,
+        `insert into ${schema}.migration (version, name) values (12, '')`,
+        `delete from ${schema}.migration where version = 12`,
         'of version 11, found 12',
       ],
       [

@@ -18,6 +18,8 @@ export interface Claim {
   readonly earlyMs: number
   /** If it is not to start yet, the slots and tokens of this time count too. */
   readonly leadMs: number
+  /** The time until the store would take its tokens. */
+  readonly lagMs?: number
 }
 
 /** What keeps a step from starting. */
@@ -59,7 +61,7 @@ export class Budget {
     this.#reserved.tokens += cost
   }
 
-  obstacle({ lent, respectsReservations, earlyMs, leadMs }: Claim): Obstacle | undefined {
+  obstacle({ lent, respectsReservations, earlyMs, leadMs, lagMs = 0 }: Claim): Obstacle | undefined {
     if (this.#heldForMs > 0) return { limit: 'hold', waitMs: Math.ceil(this.#heldForMs) }
     const reserved = respectsReservations ? this.#reserved : { slots: 0, tokens: 0 }
     if (!lent.slot && this.#slots + (leadMs > 0 ? this.#freedSlots : 0) - reserved.slots < 1)
@@ -68,7 +70,7 @@ export class Budget {
     if (rateLimit === undefined) return undefined
     const perMs = rateLimit.max / rateLimit.perMs
     const needed = lent.token ? leastTokens : Math.max(leastTokens, 1 - earlyMs * perMs)
-    const lacking = needed - leadMs * perMs - (this.#tokens - reserved.tokens + Number(lent.token))
+    const lacking = needed - (leadMs + lagMs) * perMs - (this.#tokens - reserved.tokens + Number(lent.token))
     if (lacking <= tolerance) return undefined
     const gathered = Math.min(gatherMs * perMs, (burstOf(rateLimit) - 1) / 2)
     return { limit: 'rateLimit', waitMs: Math.ceil(Math.max(lacking, gathered) / perMs) }

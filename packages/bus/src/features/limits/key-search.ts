@@ -72,7 +72,9 @@ export class KeySearch {
     this.hasUnread = isCut || read.keys().some(hasMore)
     // Without a refusal, the pass does not know when the group will have room.
     if (!hasRoom) return this.hasUnread && hasServed && keyWaitsMs.size === 0 ? 0 : Infinity
-    if (isCut && starts.length + wakes.length > 0) return 0
+    // A key that could run without being named may be one of many.
+    if (isCut && [...starts.map(({ waiter }) => waiter), ...wakes].some(({ key }) => !keys.includes(key)))
+      return 0
     return Math.min(
       Math.max(0, Math.ceil(this.#waiting.firstDueAt() - now)),
       isCut && hasNews ? searchMs : Infinity,

@@ -41,6 +41,8 @@ import { idOf, idOfAsk, isWoken, lateness, type Answer, type LocalStep, type Wai
 
 /** How often a refused step whose run is alive looks for a slot that another instance has given it. */
 const pollMs = 250
+/** A slower read says little about the next call of the store. */
+const longestLagMs = 50
 /** A reservation lasts as long as the bucket needs to fill, so that late jobs are still woken at the group's rate. */
 const reservationRangeMs = { min: 250, max: 2000 }
 
@@ -177,7 +179,6 @@ export class Limiter implements StepLimiter {
       )
       const sequences = [...new Set(locals.map(({ ask }) => ask.lease.sequence))]
       const line = await store.read({ ...query, group, sequences, lapsedMs: lateness.forgottenMs })
-      const readAt = clock.monotonic()
       const turns = control.isPaused ? undefined : this.#choose(line, locals, query.after)
       const { starts = [], stays = [], wakes = [] } = turns ?? {}
       for (const { local } of stays) if (local !== undefined) this.#stay(local)
@@ -189,10 +190,11 @@ export class Limiter implements StepLimiter {
           .map((ofJob) => this.#answer(ofJob, line, starts)),
       ])
       const isOutdated = hasWoken === 'outdated' || races.includes('outdated')
-      const searchMs = turns === undefined ? Infinity : this.#search.record(query, line, turns, readAt)
+      const searchMs = turns === undefined ? Infinity : this.#search.record(query, line, turns, this.passedAt)
       const waitMs = isOutdated ? 0 : Math.min(turns?.waitMs ?? Infinity, searchMs)
       this.#record(turns, isOutdated)
-      this.#scheduleNext(Math.max(0, readAt + waitMs - clock.monotonic()))
+      // The next read needs as long as this one to reach the store, so the wait counts from the start of the pass.
+      this.#scheduleNext(Math.max(0, this.passedAt + waitMs - clock.monotonic()))
       return hasWoken === 'woken' ? 0 : waitMs
     } catch (error) {
       for (const { ask, answer } of asking) {
@@ -204,12 +206,13 @@ export class Limiter implements StepLimiter {
   }
 
   #choose(line: TicketLine, locals: readonly LocalStep[], after: Turns['after']): Turns {
-    const { group, control, messages, isManual } = this.#parts
+    const { group, clock, control, messages, isManual } = this.#parts
     // Waiting messages use what the steps leave, and would get nothing if that were always reserved.
     const leadMs = isManual || messages?.areWaiting === true ? 0 : this.#lead.ms
     return chooseTurns(line, locals, {
       ...{ group, after, leadMs, limits: control.limits, order: priorityOrder(this.#servings) },
       earlyMs: isManual || messages?.goesFirst === true ? 0 : earlyMs,
+      lagMs: Math.min(longestLagMs, clock.monotonic() - this.passedAt),
       forecastOf: (key) => this.#lead.forecast(leadMs, key),
       stayMsOf: (local) => this.#stayMsOf(local),
     })

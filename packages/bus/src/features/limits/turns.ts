@@ -30,6 +30,8 @@ export interface TurnTerms {
   readonly earlyMs: number
   /** How much earlier still it is woken. */
   readonly leadMs: number
+  /** How long a call of the store takes. */
+  readonly lagMs: number
   /** For the group, or one key. */
   readonly forecastOf: (key?: string) => SlotForecast
   /** For how much longer an asking step may wait in its run. */
@@ -117,6 +119,8 @@ export function chooseTurns(line: TicketLine, locals: readonly LocalStep[], term
       respectsReservations: false,
       earlyMs,
       leadMs: local.answer === undefined ? terms.leadMs : 0,
+      // If the token has not come by then, the store refuses, and the step tries again.
+      lagMs: local.staysSince === undefined ? 0 : terms.lagMs,
     })
     if (obstacles === undefined) return true
     const stayMs = isWoken(waiter) && !isLate(waiter) ? stayMsOf(local) : 0
