@@ -58,9 +58,9 @@ describe.each(storageKinds)('in %s', (kind) => {
       const handler = defineHandler({
         contract: job,
         handle: (_, { messageId }) =>
-          ids.size === 0 && ids.add(messageId)
+          !ids.has(messageId) && ids.add(messageId).size === 1
             ? postpone({ afterMs: firstTakesMs })
-            : void ids.add(messageId),
+            : undefined,
       })
       const first = (new Date().getUTCHours() + 2) % 24
       const hours = [0, 1, 2, 3, 4, 5].map((n) => (first + n) % 24)

@@ -34,7 +34,9 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     const cancelling = defineHandler({
       contract: withdrawn,
       group: 'payments',
-      handle: async (id) => void (await (blocker ?? restarted?.jobOf(parent, await slowly(id)).cancel())),
+      async handle(id) {
+        await (blocker ?? restarted?.jobOf(parent, await slowly(id)).cancel())
+      },
     })
     const open = (options: object) =>
       scope.use(
@@ -124,7 +126,12 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
   it('wakes from a sleep without waiting for the backlog if it cannot be cancelled', async () => {
     const woken = Promise.withResolvers<void>()
     await using service = await arrange(
-      ({ sleep, step }) => sleep('wait', hour).then(() => step('mail', () => woken.resolve())),
+      ({ sleep, step }) =>
+        sleep('wait', hour).then(() =>
+          step('mail', () => {
+            woken.resolve()
+          }),
+        ),
       { terms: { onCancel: undefined } },
     )
     await service.blockUntil(woken.promise)

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import {
   sleep,
   type ControlStore,
+  type LeaseBatch,
   type LimitOverride,
   type ProcessorLimits,
   type ProcessorReport,
@@ -137,6 +138,22 @@ export function createOperatorControl(options: ControlOptions, onChange: Control
     },
   }
   return operator
+}
+
+/** Repeats a lease call that has found nothing while the plan of a tenant was being looked up. Without the loop, nobody else would. */
+export async function withPlans<T extends { readonly batch: LeaseBatch }>(
+  operator: OperatorControl,
+  lease: () => Promise<T>,
+): Promise<T> {
+  for (;;) {
+    const { answers } = operator
+    const leased = await lease()
+    const { envelopes, parked, hasLimitedTenants } = leased.batch
+    if (envelopes.length + parked > 0 || hasLimitedTenants !== true) return leased
+    const answer = operator.nextAnswer()
+    if (answer === undefined && answers === operator.answers) return leased
+    await answer
+  }
 }
 
 function withOverride(configured: ProcessorLimits, override: LimitOverride = {}): ProcessorLimits {

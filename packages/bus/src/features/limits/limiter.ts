@@ -193,8 +193,9 @@ export class Limiter implements StepLimiter {
       const searchMs = turns === undefined ? Infinity : this.#search.record(query, line, turns, this.passedAt)
       const waitMs = isOutdated ? 0 : Math.min(turns?.waitMs ?? Infinity, searchMs)
       this.#record(turns, isOutdated)
-      // The next read needs as long as this one to reach the store, so the wait counts from the start of the pass.
-      this.#scheduleNext(Math.max(0, this.passedAt + waitMs - clock.monotonic()))
+      // The next read needs as long as this one to reach the store, so the wait counts from the start of the pass. Some time has to
+      // pass, because the store may have refused a token that is only a rounding error away.
+      this.#scheduleNext(Math.max(1, this.passedAt + waitMs - clock.monotonic()))
       return hasWoken === 'woken' ? 0 : waitMs
     } catch (error) {
       for (const { ask, answer } of asking) {
