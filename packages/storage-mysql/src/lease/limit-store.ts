@@ -1,54 +1,29 @@
 /* The holds and tickets of the inbox. A step starts under the lock of the cell that the lease calls of its group take too. */
-import type { Charge, Lease, LimitStore, TicketId, TicketRequest } from '@litebus/core/adapter'
-import { allowsStart, burstOf, laterHold, priorities, tokensOf, unpaidTokens } from '@litebus/core/internal'
+import type { Lease, LimitStore, TicketId, TicketRequest } from '@litebus/core/adapter'
+import { allowsStart, priorities, unpaidTokens } from '@litebus/core/internal'
 import { lockCell, saveCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { TicketState } from '../schema/third-version.ts'
-import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'
-import { integer, nameOrNull, parsed, text } from '../sql/rows.ts'
+import { binary, inChunks, isAmong, jsonLiteral, literal, micros, nameOf, unionOf } from '../sql/literals.ts'
+import { integer, nameOrNull, text } from '../sql/rows.ts'
+import { createHolds } from './holds.ts'
+import { limitCellOf } from './limit-cells.ts'
 import {
   addRunning,
   counterOf,
-  holdCellOf,
-  limitCellOf,
   readUsage,
-  type Holds,
+  saveUsage,
+  takeTokens,
   type TicketDocument,
-  type Usage,
 } from './limit-usage.ts'
-import { callCellOf, readTicketLine } from './ticket-line.ts'
+import { wakeCellOf, readTicketLine } from './ticket-line.ts'
 
 export function createLimitStore(context: Context): LimitStore {
-  const { t, database, ready } = context
-  const changeHolds = async (
-    group: string,
-    change: (holds: Holds, nowMs: number) => Omit<Holds, 'turnsOf'>,
-  ) => {
-    await ready()
-    await database.transaction('change the holds of a group', async ({ run, defer }) => {
-      const cell = await lockCell(run, t, holdCellOf(group))
-      const holds: Holds = { turnsOf: group, ...change((cell.doc ?? {}) as Holds, cell.now / 1000) }
-      defer(saveCell(t, holdCellOf(group), holds))
-    })
-  }
+  const { t } = context
   return {
-    hold: (group, key, forMs) =>
-      changeHolds(group, ({ heldUntil = 0, keys = [] }, nowMs) => {
-        const ofKeys = new Map(keys.filter(([, until]) => until > nowMs))
-        if (key === undefined) return { heldUntil: Math.max(heldUntil, nowMs + forMs), keys: [...ofKeys] }
-        return { heldUntil, keys: [...ofKeys.set(key, Math.max(ofKeys.get(key) ?? 0, nowMs + forMs))] }
-      }),
-    endHolds: (group) => changeHolds(group, () => ({})),
-    async holdOf(group, key) {
-      const [row] = await readerOf(
-        context,
-        'read a hold',
-      )(`SELECT ${now} AS now, (SELECT doc FROM ${t.cell} WHERE name = ${binary(holdCellOf(group))}) AS doc`)
-      const { heldUntil = 0, keys = [] } = (parsed(row?.doc) ?? {}) as Partial<Holds>
-      return laterHold(integer(row?.now) / 1000, heldUntil, keys.find(([one]) => one === key)?.[1] ?? 0, key)
-    },
+    ...createHolds(context),
     async ticketOf(id, step) {
       const [row] = await readerOf(
         context,
@@ -69,11 +44,19 @@ export function createLimitStore(context: Context): LimitStore {
       )
       return integer(row?.count)
     },
+    async findWaiting(groups) {
+      const queries = groups.map(
+        (group) =>
+          `SELECT grp FROM ${t.ticket} FORCE INDEX (line) WHERE grp = ${literal(group)} AND state < ${literal(TicketState.running)} LIMIT 1`,
+      )
+      if (queries.length === 0) return []
+      return (await readerOf(context, 'look for tickets')(unionOf(queries))).map(({ grp }) => text(grp))
+    },
     read: (query) => readTicketLine(context, query),
     take: (lease, group, requests) =>
       Unit.run(context, { doing: 'take tickets' }, (unit) => take(unit, lease, group, requests)),
-    call: (group, tickets, terms) =>
-      Unit.run(context, { doing: 'call tickets' }, (unit) => call(unit, group, tickets, terms)),
+    wake: (group, tickets, terms) =>
+      Unit.run(context, { doing: 'wake tickets' }, (unit) => wake(unit, group, tickets, terms)),
     drop: (lease, step) =>
       Unit.run(context, { doing: 'drop a ticket' }, async (unit) => {
         const job = await unit.lockLeased(lease)
@@ -100,7 +83,9 @@ async function take(
   if (hasStarts) await lockCell(own.run, t, cell)
   const job = await unit.lockLeased(lease)
   if (job?.state !== State.leased) return undefined
-  const usage = hasStarts ? await readUsage(context, unit.read, group, true) : undefined
+  const usage = hasStarts
+    ? await readUsage(context, unit.read, group, { keys: requests.map(({ key }) => key) })
+    : undefined
   const priority = priorities.find((one) => Line[one] === job.priority) ?? 'normal'
   const rows: string[] = []
   const started = requests.map(({ step, key, cost, position, start }) => {
@@ -113,8 +98,8 @@ async function take(
     const hasKeySlot = starts && start.key.concurrency !== undefined
     const doc: TicketDocument = { step, cost, priority, hasGroupSlot, hasKeySlot }
     if (starts) {
-      takeTokens(usage, null, cost, start.group)
-      takeTokens(usage, key, cost, start.key)
+      takeTokens(usage, null, start.group.rateLimit, unpaidTokens(cost, start.group))
+      takeTokens(usage, key, start.key.rateLimit, unpaidTokens(cost, start.key))
       addRunning(usage, { ...doc, key })
     }
     const values = [
@@ -139,41 +124,26 @@ async function take(
     own.defer(`INSERT INTO ${t.ticket} (seq, name, ${columns.join()}) VALUES ${some.join()}
       ON DUPLICATE KEY UPDATE ${columns.map((column) => `${column} = VALUES(${column})`).join()}`)
   if (rows.length > 0) job.job.hasTickets = true
-  if (usage !== undefined && usage.buckets.size > 0 && started.includes(true))
-    own.defer(
-      saveCell(
-        t,
-        cell,
-        [...usage.buckets.values()].filter(([, , , fullAt = Infinity]) => fullAt > usage.now),
-      ),
-    )
+  if (usage !== undefined && started.includes(true)) await saveUsage(unit, group, usage)
   return started
 }
 
-function takeTokens(usage: Usage, owner: string | null, cost: number, charge: Charge): void {
-  const { rateLimit: rate } = charge
-  if (rate === undefined) return
-  const tokens = tokensOf(counterOf(usage, owner), rate) - unpaidTokens(cost, charge)
-  const refillMs = ((burstOf(rate) - Math.min(0, tokens)) * rate.perMs) / rate.max
-  usage.buckets.set(owner, [owner, tokens, usage.now, usage.now + micros(refillMs)])
-}
-
-async function call(
+async function wake(
   unit: Unit,
   group: string,
   tickets: readonly TicketId[],
   { version, reserveMs }: { readonly version: number; readonly reserveMs: number },
 ): Promise<boolean> {
   const { t, own } = unit
-  const cell = await lockCell(own.run, t, callCellOf(group))
+  const cell = await lockCell(own.run, t, wakeCellOf(group))
   if ((cell.doc ?? 0) !== version) return false
-  own.defer(saveCell(t, callCellOf(group), version + 1))
+  own.defer(saveCell(t, wakeCellOf(group), version + 1))
   const woken = new Set<number>()
   for (const some of inChunks(tickets)) {
     const seqs = some.map(({ sequence }) => Number(sequence))
     const found = await unit.read(`SELECT seq, name FROM ${t.ticket} FORCE INDEX (PRIMARY)
       WHERE (${some.map(({ sequence, step }) => `(${isTicket(Number(sequence), step)})`).join(' OR ')})
-        AND grp = ${literal(group)} AND state < ${literal(TicketState.called)} FOR UPDATE SKIP LOCKED`)
+        AND grp = ${literal(group)} AND state < ${literal(TicketState.woken)} FOR UPDATE SKIP LOCKED`)
     const queued = await unit.read(`SELECT seq FROM ${t.queue} FORCE INDEX (PRIMARY)
       WHERE ${isAmong('seq', seqs, literal)} AND ${isAmong('state', [State.waiting, State.leased], literal)}`)
     const jobs = new Set(queued.map(({ seq }) => integer(seq)))
@@ -183,7 +153,7 @@ async function call(
       // An instance that expects schema version 2 leaves the tickets of a job that it ends.
       if (!jobs.has(seq)) own.defer(`DELETE FROM ${t.ticket} ${where}`)
       else {
-        own.defer(`UPDATE ${t.ticket} SET state = ${literal(TicketState.called)},
+        own.defer(`UPDATE ${t.ticket} SET state = ${literal(TicketState.woken)},
           reserved_until = ${literal(cell.now + micros(reserveMs))} ${where}`)
         woken.add(seq)
       }

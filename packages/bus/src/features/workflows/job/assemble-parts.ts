@@ -21,7 +21,7 @@ import type { BusPlan } from '../../../plan/plan.ts'
 import type { RunStore } from '../../../plan/storage.ts'
 import { inStep } from '../../../send/step-sends.ts'
 import { valueLimits } from '../../job-values.ts'
-import type { GroupLimits } from '../../step-gate.ts'
+import type { GroupLimits } from '../../step-limiter.ts'
 import { cancellationRuleOf, createCancellations } from '../calls/cancellations.ts'
 import type { ChangeReports } from './change-reports.ts'
 import type { Obstacles } from './obstacles.ts'
@@ -29,6 +29,7 @@ import { expectedSteps } from '../log/expected-steps.ts'
 import { decryptSteps, type Job } from '../log/open-job.ts'
 import type { OutsideWatch } from './outside-steps.ts'
 import { keyRuleOf } from './ordering-key.ts'
+import { holdingInOrder } from './timeout-order.ts'
 import { closeSends, limitSends } from '../calls/reruns.ts'
 import { RunEnd } from '../engine/run-end.ts'
 import type { RunParts } from '../calls/run-parts.ts'
@@ -62,7 +63,7 @@ interface Observers {
 /** What all runs of a bus share. */
 interface BusParts<TTransaction> extends Pick<
   RunParts<TTransaction>,
-  'jobs' | 'holdsTimeout' | 'recordSender' | 'cipher'
+  'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender' | 'cipher'
 > {
   readonly groupLimits: GroupLimits
   readonly changes: ChangeReports
@@ -76,6 +77,7 @@ export function createPartsOf<TTransaction>(
   {
     jobs,
     holdsTimeout,
+    holdsSleeps,
     recordSender,
     cipher,
     groupLimits,
@@ -167,8 +169,10 @@ export function createPartsOf<TTransaction>(
         message: executionOf(context).message ?? {},
         clock,
         reach,
+        isInterrupted: () => run.isInterrupted,
       }),
-      holdsTimeout,
+      holdsTimeout: holdingInOrder(holdsTimeout, clock),
+      holdsSleeps: holdsSleeps && onCancel !== undefined && job.cancelledAt === undefined,
       recordSender,
       cipher,
       host,

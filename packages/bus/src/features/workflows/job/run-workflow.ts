@@ -25,7 +25,7 @@ import { watchOutsideSteps } from './outside-steps.ts'
 import { receiveMethod } from '../calls/receive.ts'
 import { RunEnd } from '../engine/run-end.ts'
 import type { RunParts, StepRules, Steps } from '../calls/run-parts.ts'
-import type { GroupLimits } from '../../step-gate.ts'
+import type { GroupLimits } from '../../step-limiter.ts'
 import { workflowRules } from './workflow-rules.ts'
 import { createPartsOf, endAsCancelled, type Leased } from './assemble-parts.ts'
 
@@ -36,7 +36,7 @@ import { createPartsOf, endAsCancelled, type Leased } from './assemble-parts.ts'
  */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'recordSender'> & {
+  shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender'> & {
     readonly groupLimits: GroupLimits
   },
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
