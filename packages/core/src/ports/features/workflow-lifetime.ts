@@ -34,7 +34,7 @@ export interface RepairedPath {
   /** The ids of the reruns that the job had had by then. The path does not apply after another rerun. */
   readonly rerunIds: readonly string[]
   /** The steps that no run has called since the repair. */
-  readonly unwoken: readonly string[]
+  readonly uncalled: readonly string[]
   /** The steps that are now called after another outcome, each with its new `follows`. */
   readonly moved: readonly Pick<StepRecord, 'name' | 'follows'>[]
 }

@@ -29,7 +29,7 @@ export class Replay {
    * The stored steps that the function has not called yet in this run. Maps the name of each step to its `follows`.
    * For example, `ship` maps to `pay` if an earlier run called `ship` right after it got the outcome of `pay`.
    */
-  readonly #unwoken: Map<string, string | undefined>
+  readonly #uncalled: Map<string, string | undefined>
   readonly #held: { readonly call: Call; readonly start: () => void }[] = []
   /** The change despite which the run has continued. */
   #accepted: Change | undefined
@@ -45,7 +45,7 @@ export class Replay {
   /** `checked` lists the stored steps that the function has to call again. */
   constructor(outcomes: Outcomes, hasSteps: boolean, checked: readonly StepRecord[]) {
     this.#outcomes = outcomes
-    this.#unwoken = new Map(checked.map(({ name, follows }) => [name, follows]))
+    this.#uncalled = new Map(checked.map(({ name, follows }) => [name, follows]))
     this.isActive = hasSteps
     this.#afterFailure = stepsAfterReopenedFailure(checked)
   }
@@ -56,7 +56,7 @@ export class Replay {
   }
 
   noteCall(name: string): void {
-    this.#unwoken.delete(name)
+    this.#uncalled.delete(name)
   }
 
   hold(call: Call, start: () => void): void {
@@ -77,7 +77,7 @@ export class Replay {
   }
 
   #firstLacking(): string | undefined {
-    for (const step of this.#unwoken.keys()) if (this.#lacks(step)) return step
+    for (const step of this.#uncalled.keys()) if (this.#lacks(step)) return step
     return undefined
   }
 
@@ -101,8 +101,8 @@ export class Replay {
 
   /** Whether the function should have called this stored step by now, but has not. */
   #lacks(step: string): boolean {
-    const follows = this.#unwoken.get(step)
-    return this.#unwoken.has(step) && (follows === undefined || this.#outcomes.hasDelivered(follows))
+    const follows = this.#uncalled.get(step)
+    return this.#uncalled.has(step) && (follows === undefined || this.#outcomes.hasDelivered(follows))
   }
 
   /** Stops checking for changes in this run. Called after a change has been logged. */
@@ -115,7 +115,7 @@ export class Replay {
    * are delivered.
    */
   release(): boolean {
-    this.isActive &&= this.#accepted === undefined && this.#unwoken.size > 0
+    this.isActive &&= this.#accepted === undefined && this.#uncalled.size > 0
     const held = this.#held.splice(0)
     for (const { start } of held) start()
     return held.length > 0

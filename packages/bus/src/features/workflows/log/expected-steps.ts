@@ -6,7 +6,7 @@
  * Later runs expect all steps again, except those from before the repair that no run has called since.
  *
  * Example: a job has stored `gift wrap`, `charge` and `delivery`. A correction removes the gift option. The next run
- * calls only `charge` and `delivery`, so it records that `gift wrap` is unwoken, and that `charge` has moved to the
+ * calls only `charge` and `delivery`, so it records that `gift wrap` is uncalled, and that `charge` has moved to the
  * start. A release that renames `charge` is then noticed.
  */
 import { isDeepStrictEqual } from 'node:util'
@@ -20,14 +20,14 @@ export function expectedSteps(job: Job): StepRecord[] {
   if (!job.isRepaired) return steps
   const path = currentPath(job)
   if (path === undefined) return []
-  const unwoken = new Set(path.unwoken)
+  const uncalled = new Set(path.uncalled)
   const moved = new Map(path.moved.map(({ name, follows }) => [name, { follows }]))
-  return steps.filter(({ name }) => !unwoken.has(name)).map((step) => ({ ...step, ...moved.get(step.name) }))
+  return steps.filter(({ name }) => !uncalled.has(name)).map((step) => ({ ...step, ...moved.get(step.name) }))
 }
 
 /** Whether a repair still allows the function to omit some of the stored steps. */
 export function hasExemptSteps(job: Job): boolean {
-  return job.isRepaired && currentPath(job)?.unwoken.length !== 0
+  return job.isRepaired && currentPath(job)?.uncalled.length !== 0
 }
 
 /**
@@ -40,13 +40,13 @@ export function pathAfterRun(
 ): RepairedPath | undefined {
   const former = currentPath(job)
   const steps = workflowSteps(job)
-  const exempt = new Set(former?.unwoken ?? steps.map(({ name }) => name))
+  const exempt = new Set(former?.uncalled ?? steps.map(({ name }) => name))
   const moved = steps
     .filter(({ name, follows }) => exempt.has(name) && calls.has(name) && calls.get(name) !== follows)
     .map(({ name }) => ({ name, follows: calls.get(name) }))
-  const unwoken = [...exempt].filter((name) => !calls.has(name))
-  if (unwoken.length === former?.unwoken.length) return undefined
-  return { rerunIds: rerunIdsOf(job), unwoken, moved: [...(former?.moved ?? []), ...moved] }
+  const uncalled = [...exempt].filter((name) => !calls.has(name))
+  if (uncalled.length === former?.uncalled.length) return undefined
+  return { rerunIds: rerunIdsOf(job), uncalled, moved: [...(former?.moved ?? []), ...moved] }
 }
 
 function workflowSteps({ steps }: Job): StepRecord[] {
