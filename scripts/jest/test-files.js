@@ -57,7 +57,7 @@ export const withAllValues = [
   // The guarantees, as the table in docs/contributing/ci.md lists them.
   ...across('integration', 'workflows/reference'),
   ...across('extended', 'mysql/mixed-databases'),
-  ...across('brokers', 'end-to-end/outbox-to-inbox'),
+  ...across('brokers', 'end-to-end/outbox-to-inbox', 'ingress/{dead-letters,policy}'),
   ...across('faults', 'bus/three-services'),
   // MySQL and MariaDB differ in these.
   ...across('extended', 'mysql/libraries/isolation'),
@@ -95,7 +95,7 @@ export const release = [
     'conditions/{kafkajs,memory,postgres,rabbitmq,service-bus,sqs}',
     'ingress/dying-processes',
   ),
-  ...across('faults', 'bus/{deployment,synchronous-standby}', 'mysql/{failover,services}'),
+  ...across('faults', 'bus/{broker-outage,deployment,synchronous-standby}', 'mysql/{failover,services}'),
   // Earlier releases, the tarballs, and the programs of the manual.
   ...across('packaging', 'compatibility/*', 'packages/{installs,tarballs}', 'console/browser'),
   ...across(
