@@ -30,8 +30,7 @@ describe.each(storageKinds)('waiting steps in %s', (kind) => {
     'use and keep %s',
     async (_, use) => {
       await using scope = new AsyncDisposableStack()
-      const { broken, share } = await judgeLimitUse(await worldOf(scope, kind), use)
-      if (process.env['SHARE']) process.stderr.write(`${kind} ${_}: ${share.toFixed(2)}\n`)
+      const { broken } = await judgeLimitUse(await worldOf(scope, kind), use)
       expect(broken).toEqual([])
     },
     timeoutMs,

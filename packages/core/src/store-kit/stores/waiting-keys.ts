@@ -6,27 +6,33 @@ export class WaitingKeys {
   /** When each key may go on, in the order in which they were examined. `Infinity` stands for a key that lacks a slot or a plan. */
   readonly #dueAt = new Map<string, number>()
 
+  /** The number of keys. */
   get size(): number {
     return this.#dueAt.size
   }
 
+  /** Whether a key is remembered. */
   has(key: string): boolean {
     return this.#dueAt.has(key)
   }
 
+  /** All keys, beginning with the one that was examined longest ago. */
   keys(): IteratorObject<string> {
     return this.#dueAt.keys()
   }
 
+  /** Records that a key was examined, and when it may go on. */
   set(key: string, dueAt: number): void {
     this.#dueAt.delete(key)
     this.#dueAt.set(key, dueAt)
   }
 
+  /** Forgets a key. */
   delete(key: string): void {
     this.#dueAt.delete(key)
   }
 
+  /** Forgets all keys. */
   clear(): void {
     this.#dueAt.clear()
   }
