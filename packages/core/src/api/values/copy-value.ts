@@ -3,7 +3,7 @@ import { isData, isObject, setField, type Fields } from './plain-data.ts'
 import { storedOf } from './stand-in.ts'
 
 /** Copies the plain data, dates and collections of a value. Other instances are shared. `copies` gets the copy of each plain object. */
-export function copyOf(value: unknown, copies = new Map<unknown, unknown>()): unknown {
+export function copyOf(value: unknown, copies: Map<unknown, unknown> = new Map()): unknown {
   if (!isObject(value) || storedOf(value) !== undefined) return value
   const known = copies.get(value)
   if (known !== undefined) return known
