@@ -74,7 +74,7 @@ export const withAllValues = [
 export const release = [
   // The conformance kits and the model.
   'packages/*/test/brokers/conformance.test.ts',
-  ...across('extended', 'mysql-versions/*', 'model/*', 'mysql/model'),
+  ...across('extended', 'mysql-versions/*', 'model/*', 'mysql/model', 'store/limit-keys'),
   // The storages and their libraries.
   ...of('storage-postgres', 'extended/{first-schema,migration-roles}'),
   ...of('storage-mysql', 'extended/{deadlocks,migrations,start}'),

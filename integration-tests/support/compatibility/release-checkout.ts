@@ -23,17 +23,18 @@ export const releases = {
   eleventh: '53b8a56ccd7b00116083dd30e0a8c1a083fce503',
   twelfth: '0d01da1fa9d6b4a775d16303fd368f41634b87db',
   thirteenth: '863a7bdaf56b8c8f7cda72686ebc3f58ca54a7d1',
+  fourteenth: '76fd9bb7dab2a14ce6517d65ea9fc9bcfb78f97f',
 } as const
 
 /** Release 2.0. The programs of its manual must keep working, and only its instances may run beside current ones. */
 export const previousRelease: string = releases.thirteenth
 
-/** The releases from `first` on, with their names. A case runs from the previous release, and from one earlier release. */
+/** The releases from `first` on, with their names. A case runs from only one of those before `previousRelease`. */
 export function releasesFrom(
   first: keyof typeof releases,
 ): { readonly name: string; readonly commit: string }[] {
   const all = Object.entries(releases).map(([name, commit]) => ({ name, commit }))
-  spread(all.filter(({ commit }) => commit !== previousRelease))
+  spread(all.slice(0, Object.values<string>(releases).indexOf(previousRelease)))
   return all.slice(Object.keys(releases).indexOf(first))
 }
 

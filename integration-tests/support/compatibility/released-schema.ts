@@ -4,7 +4,7 @@ import { runCommand } from '../services/run-command.ts'
 import { checkOutRelease, previousRelease, releases } from './release-checkout.ts'
 
 /** The release that has brought each version of the schema, starting with version 1. */
-const releaseOfVersion = [...Object.values(releases).slice(0, 8), releases.thirteenth]
+const releaseOfVersion = [...Object.values(releases).slice(0, 8), releases.thirteenth, releases.fourteenth]
 
 /** The released versions of the schema. */
 export const releasedVersions: readonly number[] = releaseOfVersion.map((_, index) => index + 1)

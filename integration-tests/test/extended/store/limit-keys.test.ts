@@ -5,12 +5,11 @@ import { expect, it, jest } from '@jest/globals'
 import { silentLogger as logger, type InboxStore } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import type { mysqlStorage } from '@litebus/storage-mysql'
-import { checkOutForThisProcess } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutForThisProcess, releases } from '../../../support/compatibility/release-checkout.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until } from '../../../support/services/index.ts'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 
-const release3 = '76fd9bb7dab2a14ce6517d65ea9fc9bcfb78f97f'
 const hourMs = 3_600_000
 const quota = 10
 const request = {
@@ -66,7 +65,7 @@ await describeWithServices('the buckets and holds of keys on MariaDB', ['mariadb
 
   it('are shared with a running instance of release 3.0, and outlast it', async () => {
     await using database = await testDatabase('MariaDB')
-    const { folder } = await checkOutForThisProcess(release3)
+    const { folder } = await checkOutForThisProcess(releases.fourteenth)
     const released = (await import(join(folder, 'packages/storage-mysql/src/index.ts'))) as {
       readonly mysqlStorage: typeof mysqlStorage
     }

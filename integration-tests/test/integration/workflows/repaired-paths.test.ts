@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { by, hour, open, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
@@ -45,6 +45,18 @@ describe.each(storageKinds)('a repaired job with onChange: wait in %s', (kind) =
     expect(service.ran).not.toContain('bill')
     service.code.steps = () => corrected
     expect(await service.stateAfter(4)).toBe('succeeded')
+  })
+
+  it('stores its path under the names that release 3.0 reads', async () => {
+    await using service = await start((n) => (n === 1 ? ['wrap', 'charge'] : ['charge']))
+    const saved = jest.spyOn(service.bus.storage.inbox.workflows.lifetime, 'saveRepairedPath')
+    await service.correct(2)
+    await service.stateAfter(1)
+    expect(saved.mock.lastCall?.[1]).toEqual({
+      rerunIds: [],
+      uncalled: ['wrap'],
+      moved: [{ name: 'charge' }],
+    })
   })
 
   it('is held by a renamed step after a rerun', async () => {

@@ -4,7 +4,7 @@ import {
   checkOutRelease,
   previousRelease,
   releasesFrom,
-  type releases,
+  releases,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
@@ -36,7 +36,8 @@ async function handOver(
   const release = await checkOutRelease(commit)
   await using released = await createExampleProject(release.folder)
   await using current = await createExampleProject()
-  await released.add({ name: 'service', code: commit === previousRelease ? forPreviousRelease(code) : code })
+  const steps = { [previousRelease]: forPreviousRelease, [releases.fourteenth]: upgraded }
+  await released.add({ name: 'service', code: steps[commit]?.(code) ?? code })
   await current.add({ name: 'service', code: upgraded(code) })
   const [before, after] = isRollback ? [current, released] : [released, current]
   await using database = await servers[storage].createDatabase()
