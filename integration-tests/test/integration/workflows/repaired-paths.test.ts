@@ -49,7 +49,7 @@ describe.each(storageKinds)('a repaired job with onChange: wait in %s', (kind) =
 
   it('stores its path under the names that release 3.0 reads', async () => {
     await using service = await start((n) => (n === 1 ? ['wrap', 'charge'] : ['charge']))
-    const saved = jest.spyOn(service.bus.storage.inbox.workflows.lifetime, 'saveRepairedPath')
+    const saved = jest.spyOn(service.bus.storage.inbox.steps.workflows.lifetime, 'saveRepairedPath')
     await service.correct(2)
     await service.stateAfter(1)
     expect(saved.mock.lastCall?.[1]).toEqual({
