@@ -226,7 +226,7 @@ function openSequelize(url: string): Sequelize {
 
 function openTypeOrm(url: string): Promise<DataSource> {
   const id = { type: 'integer', primary: true } as const
-  /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment -- TypeORM declares its options as a class */
+
   const entities = [
     new EntitySchema<Customer>({
       name: 'Customer',
@@ -243,7 +243,7 @@ function openTypeOrm(url: string): Promise<DataSource> {
       },
     }),
   ]
-  /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
+
   return new DataSource({ type: 'postgres', url, driver: pg, entities }).initialize()
 }
 

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-argument -- the errors have no common type */
 import { describe, expect, it } from '@jest/globals'
 import { APICallError } from 'ai'
 import { isAxiosError } from 'axios'

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-call -- the errors have no common type */
 /* The clients of MySQL write values into the text of a statement. A local server refuses each insert. */
 import { describe, expect, it } from '@jest/globals'
 import { createConnection } from 'mysql2/promise'

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return -- the errors have no common type */
 import { spawnSync } from 'node:child_process'
 import { expect, it } from '@jest/globals'
 import { Redis } from 'ioredis'

@@ -1,4 +1,3 @@
-/* eslint-disable @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return -- the errors have no common type */
 /* An insert with a new token fails on PostgreSQL. */
 import { afterAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
