@@ -47,6 +47,13 @@ it.each([
   },
 )
 
+it('asks about a key behind lookups that hang', async () => {
+  let calls = 0
+  const { watch, slotsOf } = open((after) => (++calls <= 8 ? new Promise<never>(() => undefined) : after(10)))
+  for (let n = 0; n < 8; n++) slotsOf(`other ${String(n)}`)
+  expect(await watch(2)).toEqual([pending, pending, paid])
+})
+
 it('takes a late answer', async () => {
   expect((await open((after) => after(6500)).watch(7)).slice(4)).toEqual([pending, common, common, paid])
 })

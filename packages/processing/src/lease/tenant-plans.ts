@@ -100,7 +100,9 @@ export function createPlans(
   }
   const askQueued = (): void => {
     for (const [key, queuedAt] of queued) {
-      if (open.size >= maxOpenQuestions) return
+      // Lookups that hang must not keep the other tenants from being asked about.
+      const recent = [...open].filter(({ askedAt }) => clock.monotonic() - askedAt < retryMs)
+      if (recent.length >= maxOpenQuestions) return
       queued.delete(key)
       void inFreshContext(() => ask(key, queuedAt).then(afterLookup))
     }
@@ -121,8 +123,8 @@ export function createPlans(
         plans.delete(other)
       }
       queued.set(key, now)
-      askQueued()
     }
+    askQueued()
     const plan = plans.get(key)
     if (plan === undefined)
       return now - waitsSince(queued.get(key) ?? now) < patienceMs ? pendingPlan : undefined
