@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
+import { promisify } from 'node:util'
 import { expect, it } from '@jest/globals'
 import { Redis } from 'ioredis'
 import { createTransport } from 'nodemailer'
@@ -24,6 +25,7 @@ const failures = {
   'a process that cannot start'() {
     throw spawnSync(`${import.meta.dirname}/absent`, ['--password', secret]).error ?? new Error('started')
   },
+  'a process that fails': () => promisify(execFile)('false', ['--password', secret]),
   async 'a validation of Sequelize'() {
     const password = { type: DataTypes.TEXT, validate: { len: [20, 99] as [number, number] } }
     const accounts = new Sequelize({ dialect: 'postgres' }).define('account', { password })

@@ -1,5 +1,5 @@
 /*
- * Removes the values of a failed statement from the texts of its error. They can be anything that the application stores, such as a
+ * Removes the values of a failed statement from the texts of its error, and the arguments of a failed process. They can be anything that the application stores, such as a
  * new token. What the server says about one value stays, such as the key that already exists, because programs decide on it.
  */
 import type { ClientError } from './outages/client-error.ts'
@@ -25,7 +25,7 @@ export function sqlValueRemover(error: unknown): (text: string) => string {
 }
 
 function quotationsOf(error: ClientError): Quotation[] {
-  const { code, originalCode = code, severity, detail, query, sql, sqlMessage } = error
+  const { code, originalCode = code, severity, detail, query, sql, sqlMessage, cmd } = error
   const message = String(error.message)
   const found: Quotation[] = []
   const addStatement = (text: string, pattern: RegExp): void => {
@@ -44,5 +44,7 @@ function quotationsOf(error: ClientError): Quotation[] {
   // The message of Drizzle ends with all parameters.
   if (typeof query === 'string' && message.startsWith(`Failed query: ${query}\nparams: `))
     found.push([message, `Failed query: ${query}`])
+  // `exec` and `execFile` of Node quote their command line.
+  if (typeof cmd === 'string' && 'killed' in error) found.push([cmd, cmd.replace(/[\s=].*/su, ' ?')])
   return found
 }
