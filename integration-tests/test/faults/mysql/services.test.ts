@@ -8,6 +8,7 @@ import { startSenders } from '../../../support/bank/senders.ts'
 import { seededRandom } from '../../../support/random/seeded-random.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until, type ServiceNode } from '../../../support/services/index.ts'
+import { spread } from '../../../support/spread.ts'
 
 const { LITEBUS_SEED: given, LITEBUS_LONG: long } = process.env
 
@@ -17,6 +18,7 @@ function seedsOf(rounds: number): number[] {
 }
 
 await describeWithServices('two services', ['startMysqlNode', 'rabbitmq'], ({ startMysqlNode, rabbitmq }) => {
+  spread(['MySQL', 'MariaDB'])
   describe.each([
     ['MySQL', 10],
     ['MariaDB', 3],

@@ -11,6 +11,7 @@ const state =
 const ofOneCopy = [
   // Only the copy that has written it reads it.
   'bus/src/asyncapi/async-api-of.ts',
+  'bus/src/features/jobs/output-json.ts',
   'bus/src/send/step-sends.ts',
   'bus/src/features/workflows/engine/calling-attempt.ts',
   'cli/src/contracts/read-schema.ts',
@@ -26,7 +27,7 @@ const ofOneCopy = [
   'storage-postgres/src/transaction/{marks,tracking/kysely,tracking/sequelize}.ts',
   'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
-  'core/src/api/{declarations/declaration,payloads/defaults}.ts',
+  'core/src/api/{declarations/declaration,payloads/identity-form,values/original-members}.ts',
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
   'processing/src/observe/queue-gauges.ts',
