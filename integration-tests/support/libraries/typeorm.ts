@@ -7,7 +7,6 @@ import { library } from './tested-library.ts'
 export const typeorm = (load: () => Promise<Pick<typeof TypeOrm, 'DataSource' | 'EntitySchema'>>) =>
   library<TypeOrm.EntityManager>(async (url, { max, track }) => {
     const { DataSource, EntitySchema } = await load()
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- TypeORM declares its options as a class
     const entities = [new EntitySchema({ name: 'orders', columns: { id: { type: 'text', primary: true } } })]
     const source = track(new DataSource({ type: 'postgres', url, driver: pg, poolSize: max, entities }))
     await source.initialize()

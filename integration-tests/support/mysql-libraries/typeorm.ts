@@ -2,7 +2,6 @@ import { typeOrmStorage } from '@litebus/storage-mysql/typeorm'
 import { DataSource, EntitySchema, type EntityManager } from 'typeorm'
 import { library } from './tested-library.ts'
 
-// eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- TypeORM declares its options as a class
 export const typeOrmOrder = new EntitySchema<{ id: number; name: string }>({
   name: 'orders',
   columns: { id: { type: 'int', primary: true, generated: true }, name: { type: 'varchar' } },

@@ -7,7 +7,6 @@ import { InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-tr
 export function startNodeSdk({ instrumented }: { readonly instrumented: boolean }): InMemorySpanExporter {
   if (instrumented) {
     // What a service with ES modules does by `--experimental-loader`.
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- the instrumentations have no hook for its successor
     register('@opentelemetry/instrumentation/hook.mjs', import.meta.url)
   }
   const exporter = new InMemorySpanExporter()

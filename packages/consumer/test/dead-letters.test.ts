@@ -27,7 +27,6 @@ describe('dead-letter copies', () => {
     [
       'in a thrown string',
       () => {
-        // eslint-disable-next-line @typescript-eslint/only-throw-error -- what users throw is not ours to choose
         throw secret
       },
     ],

@@ -26,7 +26,6 @@ export function application(providers: Provider[], { options = {}, isForeign = f
     }),
   }
   const imports = [
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- nestjs-cls declares its options as a class
     ClsModule.forRoot({ global: true, plugins: [new ClsPluginTransactional({ adapter })] }),
     LiteBusModule.forRootAsync({
       inject: [TransactionHost],

@@ -49,7 +49,6 @@ const plants: Readonly<Record<string, () => HandlerReturn>> = {
     throw new InvocationError(text, { cause: new InboxDispatchError(text) })
   },
   thrown: () => {
-    // eslint-disable-next-line @typescript-eslint/only-throw-error -- what users throw is not ours to choose
     throw text
   },
   result: () => ({ ...reject({ code: 'NO' }), detail: text }),

@@ -198,12 +198,10 @@ describe('trackTransactions', () => {
         adapter,
         enableTransactionProxy: true,
       })
-      /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment -- Nest and nestjs-cls declare their options as classes. */
       const nest = await NestFactory.createApplicationContext(
         ClsModule.forRoot({ global: true, plugins: [plugin] }),
         { logger: false },
       )
-      /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
       const host = nest.get(TransactionHost)
       const proxy = nest.get<unknown>(getTransactionToken())
       await host.withTransaction(async () => {

@@ -20,7 +20,7 @@ import { storageKind } from '../../../support/storages/tested-storages.ts'
 import { child, hour, open, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 
 type Options = Parameters<typeof workflow>[1]
-/* eslint-disable @typescript-eslint/no-explicit-any, @typescript-eslint/no-unsafe-member-access, @typescript-eslint/no-unsafe-return, @typescript-eslint/no-unsafe-argument -- the errors have no common type */
+/* eslint-disable @typescript-eslint/no-explicit-any -- the errors have no common type */
 type Decide = (error: any) => unknown
 
 /** Lets a step fail, and decides in `catch`, in the first run and in a replay. */

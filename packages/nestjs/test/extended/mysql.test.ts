@@ -46,7 +46,6 @@ await describeMysql('nestjs-cls with TypeORM', (server) => {
       }),
     }
     const imports = [
-      // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- nestjs-cls declares its options as a class
       ClsModule.forRoot({ global: true, plugins: [new ClsPluginTransactional({ adapter })] }),
       LiteBusModule.forRootAsync({
         inject: [TransactionHost],
