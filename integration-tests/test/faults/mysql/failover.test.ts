@@ -208,7 +208,7 @@ await describeWithServices(
           Promise.all(Object.entries(calls).map(([kind, call]) => repeat(`${kind} ${phase}`, call)))
         const untilHandled = (phase: string) =>
           eventually(() => {
-            expect(effects).toEqual(expect.arrayContaining(namesOf(phase)))
+            expect(namesOf(phase).filter((name) => !effects.includes(name))).toEqual([])
           }, patiently)
         const storedOn = async (query: MysqlCluster['onSource']) =>
           (
