@@ -80,7 +80,7 @@ export const release = [
   ...of('storage-mysql', 'extended/{deadlocks,migrations,start}'),
   ...across(
     'extended',
-    'mysql/{bus,calls-in-transactions,cli,guides}',
+    'mysql/{bus,calls-in-transactions,cli,guides,vanished-duplicate}',
     'mysql/libraries/{handlers,sends,transaction-table}',
   ),
   // The way through a broker.

@@ -17,7 +17,7 @@ import type { JoinedTransaction, Outcome } from '../transaction/joined-transacti
 import { findContested, queueFor } from '../transaction/new-rows.ts'
 import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
-import { findDuplicates } from './find-duplicates.ts'
+import { findDuplicates, forgetAbsent } from './find-duplicates.ts'
 import type { QueuedRow } from './inserts.ts'
 import { laneOf } from './slots.ts'
 import { assertWritable, writeBatch } from './write-batch.ts'
@@ -101,6 +101,7 @@ export function createAppender<TTransaction>(
       const transaction: Committing = { outcome: ended.promise, beforeCommit: [] }
       async function write({ run, defer }: OwnTransaction): Promise<Results> {
         if (ordering === 'commit') await takeTurns(run, messages)
+        if (known.size > 0) await forgetAbsent(run, t, known)
         const results = await announcing(messages, transaction, (onQueued) =>
           writeBatch({ t, run, defer, packetBytes, ...(isAwaited && { onQueued }) }, messages, known),
         )

@@ -11,7 +11,7 @@ import { DuplicateInFlightError, type ConflictingSlot } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { binary, inChunks, isAmong, literal, unionOf } from '../sql/literals.ts'
-import { nameOrNull, uuid, type Read } from '../sql/rows.ts'
+import { nameOrNull, uuid, type Read, type Run } from '../sql/rows.ts'
 import { keyNameOf, learn, sentBody, type KnownMessages } from './slots.ts'
 
 const doing = 'look for duplicates'
@@ -64,4 +64,19 @@ export async function findDuplicates(
       inFlight,
     )
   return known
+}
+
+/**
+ * Forgets the duplicates that the server of this connection lacks. They were found on another connection, which may have led to
+ * the source before a failover. Confirming such a message would lose it.
+ */
+export async function forgetAbsent(run: Run, t: Context['t'], known: KnownMessages): Promise<void> {
+  const absent = new Set(known.values().map(({ metadata }) => metadata.id))
+  for (const ids of inChunks([...absent])) {
+    const { rows } = await run(
+      `SELECT id FROM ${t.message} FORCE INDEX (PRIMARY) WHERE ${isAmong('id', ids, binary)} LIMIT ${literal(ids.length)}`,
+    )
+    for (const { id } of rows) absent.delete(uuid(id))
+  }
+  for (const [name, { metadata }] of known) if (absent.has(metadata.id)) known.delete(name)
 }
