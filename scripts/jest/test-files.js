@@ -72,15 +72,16 @@ export const withAllValues = [
 
 /** What a release runs of the slower tiers, besides the lists above. Only `.ci/full` runs their other files. */
 export const release = [
-  // The conformance kits and the model.
+  // The conformance kits and the scenarios of the model.
   'packages/*/test/brokers/conformance.test.ts',
-  ...across('extended', 'mysql-versions/*', 'model/*', 'mysql/model', 'store/limit-keys'),
+  ...across('extended', 'mysql-versions/*', 'mysql/model', 'store/limit-keys'),
+  ...across('extended', 'model/{claims,contention,features,incidents,jobs,limit-use,steps}'),
   // The storages and their libraries.
   ...of('storage-postgres', 'extended/{first-schema,migration-roles}'),
   ...of('storage-mysql', 'extended/{deadlocks,migrations,start}'),
   ...across(
     'extended',
-    'mysql/{bus,calls-in-transactions,cli,guides,vanished-duplicate}',
+    'mysql/{bus,calls-in-transactions,cli,vanished-duplicate}',
     'mysql/libraries/{handlers,sends,transaction-table}',
   ),
   // The way through a broker.
@@ -97,7 +98,7 @@ export const release = [
   ),
   ...across('faults', 'bus/{broker-outage,deployment,synchronous-standby}', 'mysql/{failover,services}'),
   // Earlier releases, the tarballs, and the programs of the manual.
-  ...across('packaging', 'compatibility/*', 'packages/{installs,tarballs}', 'console/browser'),
+  ...across('packaging', 'compatibility/*', 'packages/tarballs', 'console/browser'),
   ...across(
     'packaging',
     'docs/{examples,examples-with-services,kept-deliveries,mysql,options,partitions,sending-from-sql,tutorial}',
