@@ -52,6 +52,18 @@ test('a send throws if the result cannot show whether a field is needed', async 
   )
 })
 
+test('each send throws for a default from the clock that its field does not accept, and none for a constant', async () => {
+  const digits = z.string().transform(Number)
+  const schema = z.object({ at: digits.default(Date.now) })
+  for (let send = 0; send < 5; send++)
+    await expect(deliver(schema, {})).rejects.toThrow('generates message.at anew')
+  const { found, expected } = await deliver(
+    z.object({ id: z.string().default(newId), n: digits.default(5) }),
+    {},
+  )
+  expect(found).toEqual(expected)
+})
+
 test('a recurring timer refuses a random default of any library, and leaves a time to each tick', async () => {
   const schema = yup.object({ id: yup.string().default(newId), at: yup.number().default(Date.now) })
   const contract = defineContract<unknown>({ name: 'tick', version: 1, schema })

@@ -27,7 +27,7 @@ const ofOneCopy = [
   'storage-postgres/src/transaction/{marks,tracking/kysely,tracking/sequelize}.ts',
   'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
-  'core/src/api/{declarations/declaration,payloads/identity-form,values/original-members}.ts',
+  'core/src/api/{declarations/declaration,payloads/changing-defaults,values/original-members}.ts',
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
   'processing/src/observe/queue-gauges.ts',

@@ -6,14 +6,11 @@
  * values are left out of that test.
  */
 import type { DeclaredPayload } from '../declarations/declared-payload.ts'
-import type { Default } from '../declarations/outline.ts'
 import { encodeValue } from '../values/encode-value.ts'
 import { wait, type Work } from '../values/maybe-async.ts'
-import { isSameValue } from '../values/same-value.ts'
+import { hasChanged } from './changing-defaults.ts'
 import { unfill, type Filled } from './defaults.ts'
 import { restoresTypes } from './restored-types.ts'
-
-const constants = new WeakMap<Default, boolean>()
 
 /** For a payload whose body needs notes. It removes some of the `filled` values from `declared`. */
 export function* hasPlainIdentity(
@@ -35,14 +32,8 @@ function* isLeftOut({ field, value }: Filled): Work<boolean> {
   if (declaration.defaults.length === 0 || given !== undefined || Array.isArray(holder)) return true
   const source = isCertain === true ? declaration.certainDefault : undefined
   if (source === undefined) return false
-  if (!constants.has(source)) constants.set(source, yield* isConstant(source, notes))
-  return constants.get(source) === true
-}
-
-function* isConstant({ make }: Default, notes: unknown): Work<boolean> {
-  const first = yield* wait(make())
-  if (typeof notes === 'string' && /^(?:Date|Temporal\.)/u.test(notes)) return first === (yield* wait(make()))
-  // Digits may come from the clock, and then differ only after a millisecond. A timer would make the send asynchronous.
-  if (/\d/u.test(encodeValue(first).text)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1.5)
-  return isSameValue(first, yield* wait(make()))
+  const isTime = typeof notes === 'string' && /^(?:Date|Temporal\.)/u.test(notes)
+  // A time counts as constant only if the default returns the same object.
+  if (isTime) return (yield* wait(source.make())) === (yield* wait(source.make()))
+  return !(yield* hasChanged(source))
 }
