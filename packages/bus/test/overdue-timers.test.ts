@@ -1,13 +1,16 @@
-import { expect, it } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import {
+  defineContract,
   defineHandler,
+  defineJob,
   silentLogger,
   StoreUnavailableError,
   TransportUnavailableError,
   type Transport,
 } from '@litebus/core'
+import { sleep } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
-import { createBus } from '../src/index.ts'
+import { createBus, defineWorkflow, sendSignal } from '../src/index.ts'
 import { contractNamed, fixture, headersOf } from './fixture.ts'
 
 const names = ['reply', 'timeout']
@@ -65,6 +68,86 @@ it.each<[string, Partial<Transport>]>([
   expect(f.handled).toEqual([])
   await f.clock.advance(1500)
   expect(f.handled).toEqual(['timeout 1'])
+})
+
+it('a timer waits for as long as the backlog on the broker shrinks', async () => {
+  await using f = fixture()
+  const emptyAt = f.clock.now() + 300_000
+  const depthOf = () =>
+    Promise.resolve({ ready: Math.max(0, Math.ceil((emptyAt - f.clock.now()) / 20_000)), consumers: 2 })
+  const bus = await f.start(names, { transport: { ...memoryTransport({ broker: f.broker }), depthOf } })
+  await bus.schedule(...timer(2000))
+  await f.clock.advance(299_000)
+  expect(f.handled).toEqual([])
+  await f.clock.advance(3000)
+  expect(f.handled).toEqual(['timeout 1'])
+})
+
+describe('after a restart, with five minutes of messages before the answer to a workflow', () => {
+  const [order, payment, later] = ['order', 'payment', 'later'].map((name) =>
+    defineJob<number, string>({ name, version: 1 }),
+  )
+  const paid = defineContract<number>({ name: 'paid', version: 1 })
+
+  async function restart(f: ReturnType<typeof fixture>, paymentMs: number) {
+    const waiting = (contract: typeof order) =>
+      defineWorkflow({
+        contract,
+        async handle(timeoutMs, { receive }) {
+          const { state } = await receive('payment', paid, { timeoutMs })
+          f.handled.push(`${contract.name} ${state}`)
+          return state
+        },
+      })
+    const open = (options: object) =>
+      f.start([], {
+        service: 'shop',
+        transport: undefined,
+        handlers: [order, later].map(waiting),
+        ...options,
+      })
+    const first = await open({})
+    const job = await first.send(order, 100_000)
+    await first.send(later, 320_000)
+    await f.clock.advance(2000)
+    await f.stop(first)
+    const paying = defineHandler({
+      contract: payment,
+      group: 'payments',
+      timeoutMs: 2 * paymentMs,
+      async handle(n, context) {
+        await sleep(f.clock, paymentMs, context.signal)
+        if (n === 29) await sendSignal(context, paid, n, { job: order, id: job.id })
+        return 'done'
+      },
+    })
+    const service = {
+      handlers: [...[order, later].map(waiting), paying],
+      groups: { payments: { concurrency: 1 } },
+    }
+    const web = await open({ ...service, sendOnly: true })
+    for (let n = 0; n < 30; n++) await web.send(payment, n)
+    await f.clock.advance(168_000)
+    await open(service)
+  }
+
+  it('its overdue timeout waits for the answer, and a timeout that becomes due later does not', async () => {
+    await using f = fixture()
+    await restart(f, 10_000)
+    await f.clock.advance(290_000)
+    expect(f.handled).toEqual(['later timedOut'])
+    await f.clock.advance(20_000)
+    expect(f.handled).toEqual(['later timedOut', 'order received'])
+  })
+
+  it('its timeout waits only for a minute if none of them ends', async () => {
+    await using f = fixture()
+    await restart(f, 600_000)
+    await f.clock.advance(55_000)
+    expect(f.handled).toEqual([])
+    await f.clock.advance(10_000)
+    expect(f.handled).toEqual(['order timedOut'])
+  })
 })
 
 it('a timer that becomes due after a start does not wait', async () => {

@@ -1,12 +1,14 @@
-import type { Clock, Logger, Transport } from '@litebus/core'
+import type { Clock, GroupCounts, Logger, Transport } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/adapter'
 import type { Ingress } from '@litebus/ingress'
 
 /**
- * The longest time for which due timers are held back after an outage. It leaves room for Kafka, which takes 30
+ * The longest time for which due timers wait for a backlog that does not shrink. It leaves room for Kafka, which takes 30
  * seconds after a crash to reassign its partitions.
  */
 export const catchUpLimitMs = 60_000
+/** How often the backlog of the inbox is counted while timers wait for it. */
+const countEveryMs = 15_000
 /** How often the sources are checked while timers wait. */
 export const catchUpCheckMs = 500
 /**
@@ -57,11 +59,14 @@ export interface Receiving {
 export interface CatchUpParts extends Receiving {
   readonly transport: Transport | undefined
   /**
-   * Returns whether the inbox has due or running messages that are older than `ageMs`. Without this function, timers
-   * wait until the messages that an outage has held up on the broker are in the inbox. With it, timers also wait
-   * until those messages have been handled.
+   * Without this, timers wait until the messages that an outage has held up on the broker are in the inbox. With it,
+   * timers also wait until those messages have been handled.
    */
-  readonly hasBacklog?: (ageMs: number) => Promise<boolean>
+  readonly inbox?: {
+    /** Whether it has due or running messages that are older than `ageMs`. */
+    hasBacklog(ageMs: number): Promise<boolean>
+    countByGroup(): Promise<readonly GroupCounts[]>
+  }
   readonly pollMs: number
   readonly clock: Clock
   readonly logger: Logger
@@ -87,6 +92,8 @@ interface SourceCheck {
   readonly backlog: number
 }
 
+const onBroker = Symbol('broker')
+
 const isDown = ({ state, pausedBy }: Ingress): boolean =>
   state === 'paused' ? pausedBy.includes('store') : state !== 'consuming'
 
@@ -107,7 +114,7 @@ export function createCatchUp({
   ingresses,
   withholds,
   transport,
-  hasBacklog,
+  inbox,
   pollMs,
   clock,
   logger,
@@ -122,13 +129,11 @@ export function createCatchUp({
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
   /**
-   * The smallest backlog seen on the broker since the end of an outage. It is tracked only if the outage kept messages
-   * from reaching this partition (`isWithheld`), and is undefined otherwise.
-   *
-   * Timers wait for the backlog for at most `catchUpLimitMs`, counted from `heldSince`. Each new low resets
-   * `heldSince`, so the timers keep waiting while the backlog shrinks.
+   * The smallest backlog that the broker and each group of the inbox have had during this wait. Timers wait for at most
+   * `catchUpLimitMs`, counted from `heldSince`. Each new low resets `heldSince`, so they keep waiting while a backlog shrinks.
    */
-  let leastBacklog: number | undefined
+  const lows = new Map<string | typeof onBroker, number>()
+  let countedAt: number | undefined
   let hasWarned = false
 
   const isOverLimit = (since: number | undefined): boolean =>
@@ -138,9 +143,15 @@ export function createCatchUp({
     withholds !== undefined &&
     ([...ingresses.values()].some(({ pausedBy }) => pausedBy.includes('store')) || withholds())
   const end = (): false => {
-    outage = last = heldSince = leastBacklog = undefined
+    outage = last = heldSince = countedAt = undefined
+    lows.clear()
     hasWarned = false
     return false
+  }
+  const noteBacklog = (place: string | typeof onBroker, size: number): void => {
+    if (size >= lows.getOrInsert(place, size)) return
+    lows.set(place, size)
+    heldSince = clock.monotonic()
   }
   const check = async (
     [source, ingress]: readonly [string, Ingress],
@@ -165,8 +176,10 @@ export function createCatchUp({
     if (before !== undefined && now - before.at < catchUpCheckMs / 2) return false
     const checks = await Promise.all([...ingresses].map((entry) => check(entry, isOverdue)))
     last = { at: clock.monotonic(), checks }
-    const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
-    if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
+    noteBacklog(
+      onBroker,
+      checks.reduce((sum, one) => sum + one.backlog, 0),
+    )
     // If a timer was already due when the outage was noticed (`isOverdue`), two checks must show that the backlog is
     // gone; see `isDrained`. A timer that became due later was not delayed by the outage, so the first check can be
     // enough. That check passes if each source's count of waiting messages (`ready`) is 0 or undefined. The count is
@@ -180,7 +193,14 @@ export function createCatchUp({
       if (ingresses.size > 0 && !(await isCaughtUp(isOverdue))) return false
       known.storedAt = hasWaited ? clock.monotonic() : known.at
     }
-    return (await hasBacklog?.(clock.monotonic() - known.storedAt)) !== true
+    if ((await inbox?.hasBacklog(clock.monotonic() - known.storedAt)) !== true) return true
+    // Most waits end within seconds, and need no count.
+    if (clock.monotonic() - (countedAt ??= clock.monotonic()) >= countEveryMs) {
+      countedAt = clock.monotonic()
+      for (const { group, awaiting, leased } of (await inbox?.countByGroup()) ?? [])
+        noteBacklog(group, awaiting + leased)
+    }
+    return false
   }
   return {
     storeFailed() {
@@ -197,13 +217,13 @@ export function createCatchUp({
         end()
         failedAt = at
         observedAt = Number.NEGATIVE_INFINITY
-        leastBacklog = Number.POSITIVE_INFINITY
         return true
       }
       if (storeTime - dueAt >= maxLateMs) return false
       if (at - observedAt > pollMs + frozenMs || isAnyDown()) {
         outage = { storeTime, at }
         last = undefined
+        lows.clear()
       }
       observedAt = at
       if (outage === undefined) return false
@@ -218,7 +238,7 @@ export function createCatchUp({
       if (!isOverLimit(heldSince)) return (await isOver(outage, dueAt <= outage.storeTime)) ? end() : true
       if (!hasWarned)
         logger.warn(
-          `${hasBacklog ? 'workflows no longer wait for the messages on the broker and in the inbox' : 'timers no longer wait for the messages on the broker'}: a timeout may overtake its reply`,
+          `${inbox ? 'workflows no longer wait for the messages on the broker and in the inbox' : 'timers no longer wait for the messages on the broker'}: a timeout may overtake its reply`,
           { limitMs: catchUpLimitMs },
         )
       hasWarned = true

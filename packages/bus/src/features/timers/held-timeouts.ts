@@ -7,9 +7,10 @@
  * timeout is held until the backlogs on the broker and in the inbox are gone. The same applies to the sleep of a job
  * that such a message could cancel.
  */
+import type { InboxStore } from '@litebus/core'
 import type { ServiceInstance, WorkflowStore } from '@litebus/core/adapter'
 import { createKeyedQueue } from '@litebus/core/internal'
-import { createCatchUp, type CatchUp, type CatchUpParts } from './catch-up.ts'
+import { catchUpLimitMs, createCatchUp, type CatchUp, type CatchUpParts } from './catch-up.ts'
 
 /**
  * The maximum size of `held`, which lists the workflows whose timeouts are being held back. The listed workflows are
@@ -49,16 +50,27 @@ export interface HeldTimeouts extends Pick<CatchUp, 'storeFailed'> {
 
 /** Creates the {@link HeldTimeouts} for one store of a bus. */
 export function createHeldTimeouts(
-  workflows: Pick<WorkflowStore, 'hasBacklog' | 'wake'>,
+  inbox: Pick<InboxStore<unknown>, 'queueStatistics'> & {
+    readonly steps: { readonly workflows: Pick<WorkflowStore, 'hasBacklog' | 'wake'> }
+  },
   parts: CatchUpParts,
 ): HeldTimeouts {
   const { clock } = parts
+  const { workflows } = inbox.steps
   const held = new Map<string, number>()
   const inOrder = createKeyedQueue()
   const catchUp = createCatchUp({
     ...parts,
-    hasBacklog: (ageMs) => workflows.hasBacklog(ageMs, [...held.keys()]),
+    inbox: {
+      hasBacklog: (ageMs) => workflows.hasBacklog(ageMs, [...held.keys()]),
+      countByGroup: async () => (await inbox.queueStatistics())?.groups ?? [],
+    },
   })
+  /**
+   * A timeout that becomes due after this time does not join the held ones. Otherwise a bulk of work in any group would stop
+   * all workflows of the service for as long as it lasts.
+   */
+  let joinsUntil = Number.POSITIVE_INFINITY
   /** When held timeouts were last released. A timeout that was due by this time is not held again. */
   let releasedAt = Number.NEGATIVE_INFINITY
   const isHeld = (maxLateMs: number): Promise<boolean> =>
@@ -92,6 +104,8 @@ export function createHeldTimeouts(
       inOrder('timeouts', async () => {
         if (dueAt <= releasedAt) return false
         const isFirst = held.size === 0
+        if (isFirst) joinsUntil = clock.now() + catchUpLimitMs
+        else if (dueAt > joinsUntil) return false
         if (held.size < maxWoken) held.set(id, dueAt)
         if (isFirst && !(await isHeld(Number.POSITIVE_INFINITY))) held.clear()
         return held.size > 0

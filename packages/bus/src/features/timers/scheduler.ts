@@ -103,7 +103,7 @@ export function createScheduler<TTransaction>(
     createTicker(schedule, plan, { timers, subscriptions, rowsOf, onMerge, logger }),
   )
   const receiving = { ingresses, withholds, transport, pollMs, clock, logger }
-  const timeouts = createHeldTimeouts(inbox.steps.workflows, receiving)
+  const timeouts = createHeldTimeouts(inbox, receiving)
   const catchUp = transport === undefined || ingresses.size === 0 ? undefined : createCatchUp(receiving)
   const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
     const count = throttle(`timer ${contractName}`)
