@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
 import type { MysqlService, TestDatabase } from '../services/services.ts'
 import { spread } from '../spread.ts'
-import { patientParents } from '../workflows/patient-parents.ts'
+import { withPatientParents } from '../workflows/patient-parents.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
 import { remotePartitions, sparePartition, withTenantLimits } from './partitions.ts'
@@ -119,8 +119,8 @@ export function testScenarios(store: Store, scenarios: readonly Scenario[]): voi
   it.each(selected.map((one) => [one.name, one] as const))(
     '%s',
     async (_, { history, judges }) => {
-      using _parents = judges.includes('localWakeUps') ? patientParents() : undefined
-      const { broken, judged } = await run(history)
+      const play = () => run(history)
+      const { broken, judged } = await (judges.includes('localWakeUps') ? withPatientParents(play) : play())
       const unjudged = judges.filter((rule) => rules.includes(rule) && !judged.includes(rule))
       expect({ broken, unjudged }).toEqual({ broken: [], unjudged: [] })
     },

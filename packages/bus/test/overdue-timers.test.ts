@@ -84,9 +84,8 @@ it('a timer waits for as long as the backlog on the broker shrinks', async () =>
 })
 
 describe('after a restart, with five minutes of messages before the answer to a workflow', () => {
-  const [order, payment, later] = ['order', 'payment', 'later'].map((name) =>
-    defineJob<number, string>({ name, version: 1 }),
-  )
+  const jobNamed = (name: string) => defineJob<number, string>({ name, version: 1 })
+  const [order, payment, later] = [jobNamed('order'), jobNamed('payment'), jobNamed('later')]
   const paid = defineContract<number>({ name: 'paid', version: 1 })
 
   async function restart(f: ReturnType<typeof fixture>, paymentMs: number) {
@@ -102,7 +101,7 @@ describe('after a restart, with five minutes of messages before the answer to a 
     const open = (options: object) =>
       f.start([], {
         service: 'shop',
-        transport: undefined,
+
         handlers: [order, later].map(waiting),
         ...options,
       })

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals'
 import { scenarios } from '../../../support/model/scenarios/index.ts'
 import { quickTrips } from '../../../support/model/scenarios/trips.ts'
 import { describePostgres, describeScenarios, timeoutMs } from '../../../support/model/suites.ts'
-import { patientParents } from '../../../support/workflows/patient-parents.ts'
+import { withPatientParents } from '../../../support/workflows/patient-parents.ts'
 import { countSharedCheckpoints } from '../../../support/workflows/shared-checkpoints.ts'
 
 describeScenarios(scenarios.trips)
@@ -11,9 +11,8 @@ describePostgres('postgres', ['a'], ({ run }) => {
   it(
     'the rules hold with local wake-ups and shared checkpoints in use',
     async () => {
-      using _parents = patientParents()
       using shared = countSharedCheckpoints()
-      expect(await run(quickTrips.history)).toMatchObject({
+      expect(await withPatientParents(() => run(quickTrips.history))).toMatchObject({
         broken: [],
         judged: expect.arrayContaining(['localWakeUps']),
       })

@@ -92,8 +92,6 @@ interface SourceCheck {
   readonly backlog: number
 }
 
-const onBroker = Symbol('broker')
-
 const isDown = ({ state, pausedBy }: Ingress): boolean =>
   state === 'paused' ? pausedBy.includes('store') : state !== 'consuming'
 
@@ -132,7 +130,7 @@ export function createCatchUp({
    * The smallest backlog that the broker and each group of the inbox have had during this wait. Timers wait for at most
    * `catchUpLimitMs`, counted from `heldSince`. Each new low resets `heldSince`, so they keep waiting while a backlog shrinks.
    */
-  const lows = new Map<string | typeof onBroker, number>()
+  const lows = new Map<string, number>()
   let countedAt: number | undefined
   let hasWarned = false
 
@@ -148,7 +146,7 @@ export function createCatchUp({
     hasWarned = false
     return false
   }
-  const noteBacklog = (place: string | typeof onBroker, size: number): void => {
+  const noteBacklog = (place: string, size: number): void => {
     if (size >= lows.getOrInsert(place, size)) return
     lows.set(place, size)
     heldSince = clock.monotonic()
@@ -177,7 +175,7 @@ export function createCatchUp({
     const checks = await Promise.all([...ingresses].map((entry) => check(entry, isOverdue)))
     last = { at: clock.monotonic(), checks }
     noteBacklog(
-      onBroker,
+      'broker',
       checks.reduce((sum, one) => sum + one.backlog, 0),
     )
     // If a timer was already due when the outage was noticed (`isOverdue`), two checks must show that the backlog is
@@ -198,7 +196,7 @@ export function createCatchUp({
     if (clock.monotonic() - (countedAt ??= clock.monotonic()) >= countEveryMs) {
       countedAt = clock.monotonic()
       for (const { group, awaiting, leased } of (await inbox?.countByGroup()) ?? [])
-        noteBacklog(group, awaiting + leased)
+        noteBacklog(`group ${group}`, awaiting + leased)
     }
     return false
   }

@@ -50,7 +50,7 @@ export interface HeldTimeouts extends Pick<CatchUp, 'storeFailed'> {
 
 /** Creates the {@link HeldTimeouts} for one store of a bus. */
 export function createHeldTimeouts(
-  inbox: Pick<InboxStore<unknown>, 'queueStatistics'> & {
+  inbox: Pick<InboxStore, 'queueStatistics'> & {
     readonly steps: { readonly workflows: Pick<WorkflowStore, 'hasBacklog' | 'wake'> }
   },
   parts: CatchUpParts,
