@@ -75,6 +75,38 @@ export async function tidy(
   }
 }
 
+/**
+ * Tidies for the lease calls of one store. The calls of all groups see the same wake-ups, so one of them may make the row of another
+ * ready. That other call must not answer that nothing is due, which would end a drain.
+ */
+export class Tidying {
+  /** How often a row may have become ready. */
+  wakes = 0
+  readonly #context: Context
+  readonly #running = new Set<Promise<void>>()
+
+  constructor(context: Context) {
+    this.#context = context
+  }
+
+  /** Like {@link tidy}. If a wake-up was locked, it also waits for the other calls that are tidying. */
+  async run(
+    ends: readonly LooseEnd[],
+    onLocked: (ends: readonly LooseEnd[]) => void,
+    parked: ParkedMessage[],
+  ): Promise<void> {
+    if (ends.length === 0) return
+    const skipped: LooseEnd[] = []
+    const own = tidy(this.#context, ends, (locked) => skipped.push(...locked), parked).then((hasWoken) => {
+      this.wakes += Number(hasWoken)
+    })
+    this.#running.add(own)
+    await own.finally(() => this.#running.delete(own))
+    onLocked(skipped)
+    if (skipped.some(({ hasNote }) => hasNote)) await Promise.allSettled(this.#running)
+  }
+}
+
 /** Whether an error concerns the whole store, and not one row. */
 function isOutage(error: unknown): boolean {
   if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) return false
