@@ -6,6 +6,7 @@ import {
   withReleasedStorage,
 } from '../../../../integration-tests/support/compatibility/released-schema.ts'
 import { postgres, startPostgresNode } from '../../../../integration-tests/support/services/index.ts'
+import { spread } from '../../../../integration-tests/support/spread.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { expectedVersion, migrations } from '../../src/schema/migrations.ts'
 import { namesOf } from '../../src/sql/names.ts'
@@ -54,7 +55,7 @@ const work = `
   console.log(JSON.stringify(await storage.schema.validate()))`
 
 describe.each(releasedVersions)('version %i', (version) => {
-  it.each(['migrate', 'the script'])(
+  it.each(spread(['migrate', 'the script']))(
     'becomes equal to a new installation through %s, and keeps its rows',
     async (way) => {
       await using scope = new AsyncDisposableStack()
