@@ -1,6 +1,12 @@
-import type { RateLimit, TenantLimit } from '@litebus/core'
+import type { TenantLimit } from '@litebus/core'
 import type { LimitCounter } from '@litebus/core/adapter'
-import { burstOf, tokensOf, type Allowance } from '@litebus/core/internal'
+import {
+  afterCharge,
+  tokensOf,
+  type Allowance,
+  type KeyLimit,
+  type TokenBucket,
+} from '@litebus/core/internal'
 import { isHeld, type Row } from './row.ts'
 
 /** The slots and tokens that lease calls leave to steps. */
@@ -14,6 +20,7 @@ export class GroupLimits {
   readonly #leased = new Set<Row>()
   #tokens = Infinity
   #chargedAt = 0
+  #provisional: TokenBucket['provisional']
   #fullAt = 0
   heldUntil = 0
 
@@ -22,8 +29,7 @@ export class GroupLimits {
     for (const row of this.#leased) if ((row.lease ?? row.lostLease) === undefined) this.#leased.delete(row)
     return {
       usedSlots: [...this.#leased].filter((row) => isHeld(row, now)).length,
-      tokens: this.#tokens,
-      chargedAgoMs: now - this.#chargedAt,
+      ...this.#bucket(now),
       heldForMs: Math.max(0, this.heldUntil - now),
     }
   }
@@ -39,16 +45,23 @@ export class GroupLimits {
   }
 
   /** Charges a leased row. */
-  charge({ concurrency, rateLimit }: TenantLimit, row: Row, now: number): void {
-    if (concurrency !== undefined) this.#leased.add(row)
-    this.takeTokens(rateLimit, 1, now)
+  charge(limit: KeyLimit, row: Row, now: number): void {
+    if (limit.concurrency !== undefined) this.#leased.add(row)
+    this.takeTokens(limit, 1, now)
   }
 
-  takeTokens(rate: RateLimit | undefined, count: number, now: number): void {
-    if (rate === undefined) return
-    this.#tokens = tokensOf({ tokens: this.#tokens, chargedAgoMs: now - this.#chargedAt }, rate) - count
-    this.#chargedAt = now
-    this.#fullAt = now + ((burstOf(rate) - Math.min(0, this.#tokens)) * rate.perMs) / rate.max
+  takeTokens(limit: KeyLimit, count: number, now: number): void {
+    const bucket = afterCharge(this.#bucket(now), limit, count)
+    if (bucket === undefined) return
+    this.#tokens = bucket.tokens
+    this.#chargedAt = now - bucket.chargedAgoMs
+    this.#provisional = bucket.provisional
+    this.#fullAt = Math.max(now + bucket.keepMs, bucket.provisional ? this.#fullAt : 0)
+  }
+
+  #bucket(now: number): TokenBucket {
+    const provisional = this.#provisional
+    return { tokens: this.#tokens, chargedAgoMs: now - this.#chargedAt, ...(provisional && { provisional }) }
   }
 
   /** Whether new counters would allow the same. */

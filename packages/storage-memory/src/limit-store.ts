@@ -72,8 +72,8 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
           queue.tickets.add({ ...terms, job, home })
           return false
         }
-        queue.limits.takeTokens(start.group.rateLimit, unpaidTokens(terms.cost, start.group), now)
-        queue.tenants.of(terms.key).takeTokens(start.key.rateLimit, unpaidTokens(terms.cost, start.key), now)
+        queue.limits.takeTokens(start.group, unpaidTokens(terms.cost, start.group), now)
+        queue.tenants.of(terms.key).takeTokens(start.key, unpaidTokens(terms.cost, start.key), now)
         const hasGroupSlot = start.group.concurrency !== undefined
         const hasKeySlot = start.key.concurrency !== undefined
         const run = { generation: lease.generation, hasGroupSlot, hasKeySlot }

@@ -16,9 +16,9 @@ describe.each(storageKinds)('a plan that is looked up, in %s', (kind) => {
     ['messages', ask],
     ['steps', summarize],
   ])('for %s', (_, contract) => {
-    const optionsOf = (call: () => unknown) => ({
+    const optionsOf = (call: () => unknown, lookUp = overrides) => ({
       logger,
-      groups: { ai: { tenantLimits: { ...daily(2), overrides } } },
+      groups: { ai: { tenantLimits: { ...daily(2), overrides: lookUp } } },
       handlers: [
         paging(call, { limitsOf: 'ai' }),
         defineHandler({ contract: ask, group: 'ai', handle: () => void call() }),
@@ -41,6 +41,26 @@ describe.each(storageKinds)('a plan that is looked up, in %s', (kind) => {
       await second.sendBatch(contract, entries(8), { tenantId: 'paying' })
       await second.runUntilIdle()
       expect(calls).toBe(13)
+    })
+
+    it('gives way to the common limits while it fails, and then has all tokens that were not spent', async () => {
+      await using data = await testStorage(kind)
+      let calls = 0
+      {
+        const options = optionsOf(
+          () => ++calls,
+          () => Promise.reject(new Error('down')),
+        )
+        await using first = createBus({ ...options, storage: data.open() })
+        await first.start()
+        await first.sendBatch(contract, entries(2), { tenantId: 'paying' })
+        await until(() => calls === 2)
+        await first.drain()
+      }
+      await using second = await createTestBus({ ...optionsOf(() => ++calls), storage: data.open() })
+      await second.sendBatch(contract, entries(14), { tenantId: 'paying' })
+      await second.runUntilIdle()
+      expect(calls).toBe(12)
     })
   })
 })

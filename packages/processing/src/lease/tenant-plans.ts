@@ -2,8 +2,8 @@
  * A function in `tenantLimits.overrides` may ask a database, but a lease call cannot wait for that. So the stores get a function
  * that answers at once with the last known limits of a tenant, its plan, and asks the application in the background.
  *
- * Until the first answer, the plan is `pendingPlan`, under which nothing starts. The common limits would not do: a start cuts the
- * tenant's bucket down to their `burst`. They apply only if the function has failed or hung for `patienceMs`.
+ * Until the first answer, the plan is `pendingPlan`, under which nothing starts. If the function has failed or hung for `patienceMs`,
+ * it is `unknownPlan`: the common limits pace the work, but leave the tenant's quota as it is, apart from what that work spends.
  */
 import type { Clock, Logger, TenantLimit, TenantLimits } from '@litebus/core'
 import {
@@ -13,7 +13,7 @@ import {
   withTimeout,
   withTimeoutOr,
 } from '@litebus/core/adapter'
-import { isPromiseLike, pendingPlan, readTenantLimit } from '@litebus/core/internal'
+import { isPromiseLike, pendingPlan, readTenantLimit, unknownPlan } from '@litebus/core/internal'
 import { isDeepStrictEqual } from 'node:util'
 
 /** An answer, or the failure to get one, is renewed after this time. */
@@ -127,8 +127,8 @@ export function createPlans(
     askQueued()
     const plan = plans.get(key)
     if (plan === undefined)
-      return now - waitsSince(queued.get(key) ?? now) < patienceMs ? pendingPlan : undefined
-    return plan.limit !== pendingPlan || isAwaited(plan) ? plan.limit : undefined
+      return now - waitsSince(queued.get(key) ?? now) < patienceMs ? pendingPlan : unknownPlan
+    return plan.limit !== pendingPlan || isAwaited(plan) ? plan.limit : unknownPlan
   }
   return {
     limits: { ...limits, overrides },

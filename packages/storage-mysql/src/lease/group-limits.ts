@@ -1,5 +1,4 @@
 /* The limits of a group and of its tenants. Only a group with such limits has a cell that its lease calls lock in turn. */
-import type { TenantLimit } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
 import {
   defaultGroup,
@@ -8,6 +7,7 @@ import {
   nextTokenInMs,
   tokensOf,
   type Allowance,
+  type KeyLimit,
 } from '@litebus/core/internal'
 import { lockCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
@@ -84,7 +84,7 @@ export class Counters {
   charge(tenant: string): void {
     const { leased } = this.#usage
     leased.set(tenant, (leased.get(tenant) ?? 0) + 1)
-    for (const owner of [null, tenant]) takeTokens(this.#usage, owner, this.#limitOf(owner).rateLimit, 1)
+    for (const owner of [null, tenant]) takeTokens(this.#usage, owner, this.#limitOf(owner), 1)
   }
 
   /** Writes locked counters back. */
@@ -92,7 +92,7 @@ export class Counters {
     return saveUsage(unit, this.#request.group ?? defaultGroup, this.#usage)
   }
 
-  #limitOf(owner: string | null): TenantLimit {
+  #limitOf(owner: string | null): KeyLimit {
     const { globalConcurrency: concurrency, rateLimit, tenantLimits } = this.#request
     return owner === null ? { concurrency, rateLimit } : (limitOfTenant(tenantLimits, owner) ?? {})
   }

@@ -9,6 +9,7 @@
  * and takes precedence. The first charge after the last such process has ended moves the entries to their cells.
  */
 import type { Axis } from '@litebus/core/adapter'
+import type { TokenBucket } from '@litebus/core/internal'
 import { binary, inChunks, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 
@@ -16,7 +17,13 @@ import type { Tables } from '../sql/names.ts'
  * The tokens of a bucket at a time, and when it will be full, in microseconds. The bucket of the whole group has no key. Release 3.0
  * has not always stored `fullAt`, and only the plan of the key could tell it, so such a bucket is kept until its next charge.
  */
-export type Bucket = readonly [key: string | null, tokens: number, at: number, fullAt?: number]
+export type Bucket = readonly [
+  key: string | null,
+  tokens: number,
+  at: number,
+  fullAt?: number | undefined,
+  provisional?: TokenBucket['provisional'],
+]
 
 /** The document of the cell with the hold of a group. Its times are in milliseconds. `advanceTime` finds it by its first member. */
 export interface Holds {

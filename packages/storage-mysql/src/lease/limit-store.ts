@@ -98,8 +98,8 @@ async function take(
     const hasKeySlot = starts && start.key.concurrency !== undefined
     const doc: TicketDocument = { step, cost, priority, hasGroupSlot, hasKeySlot }
     if (starts) {
-      takeTokens(usage, null, start.group.rateLimit, unpaidTokens(cost, start.group))
-      takeTokens(usage, key, start.key.rateLimit, unpaidTokens(cost, start.key))
+      takeTokens(usage, null, start.group, unpaidTokens(cost, start.group))
+      takeTokens(usage, key, start.key, unpaidTokens(cost, start.key))
       addRunning(usage, { ...doc, key })
     }
     const values = [

@@ -1,7 +1,7 @@
 /* Reads and charges what is used of the limits of a group, for lease calls and for steps. */
-import type { Priority, RateLimit } from '@litebus/core'
+import type { Priority } from '@litebus/core'
 import type { LimitCounter } from '@litebus/core/adapter'
-import { burstOf, tokensOf } from '@litebus/core/internal'
+import { afterCharge, type KeyLimit } from '@litebus/core/internal'
 import { saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import type { Unit } from '../database/unit.ts'
@@ -145,28 +145,33 @@ export function counterOf(
   { now, buckets, leased, running, heldUntil }: Usage,
   owner: string | null,
 ): LimitCounter {
-  const [, tokens = Infinity, at = now] = buckets.get(owner) ?? []
+  const [, tokens = Infinity, at = now, , provisional] = buckets.get(owner) ?? []
   const rows =
     owner === null ? leased.values().reduce((sum, count) => sum + count, 0) : (leased.get(owner) ?? 0)
   return {
     usedSlots: rows + (running.get(owner) ?? 0),
     tokens,
     chargedAgoMs: (now - at) / 1000,
+    ...(provisional && { provisional }),
     heldForMs: Math.max(0, (heldUntil.get(owner) ?? 0) - now / 1000),
   }
 }
 
 /** Takes tokens from the bucket of a key, or for `null`, from that of the group. */
-export function takeTokens(
-  usage: Usage,
-  owner: string | null,
-  rate: RateLimit | undefined,
-  count: number,
-): void {
-  if (rate === undefined) return
-  const tokens = tokensOf(counterOf(usage, owner), rate) - count
-  const refillMs = ((burstOf(rate) - Math.min(0, tokens)) * rate.perMs) / rate.max
-  usage.buckets.set(owner, [owner, tokens, usage.now, usage.now + micros(refillMs)])
+export function takeTokens(usage: Usage, owner: string | null, limit: KeyLimit, count: number): void {
+  const bucket = afterCharge(counterOf(usage, owner), limit, count)
+  if (bucket === undefined) return
+  const { now, buckets } = usage
+  const { tokens, provisional } = bucket
+  const fullAt = now + micros(bucket.keepMs)
+  const [, , at = now, formerFullAt = 0] = buckets.get(owner) ?? []
+  buckets.set(
+    owner,
+    provisional === undefined
+      ? [owner, tokens, now, fullAt]
+      : // JSON has no infinity for a bucket that was unused.
+        [owner, Math.min(tokens, Number.MAX_SAFE_INTEGER), at, Math.max(fullAt, formerFullAt), provisional],
+  )
   usage.charged.add(owner)
 }
 

@@ -41,10 +41,10 @@ export async function advanceTime(context: Context, ms: number): Promise<void> {
     await shift<KeyHold>('{"keyHeldUntil":', (hold) => ({ ...hold, keyHeldUntil: hold.keyHeldUntil - ms }))
     // Only the cells with buckets are arrays of arrays.
     await shift<readonly Bucket[]>('[[', (buckets) =>
-      buckets.map(([key, tokens, at, fullAt]): Bucket =>
+      buckets.map(([key, tokens, at, fullAt, ...rest]): Bucket =>
         fullAt === undefined
           ? [key, tokens, at - micros(ms)]
-          : [key, tokens, at - micros(ms), fullAt - micros(ms)],
+          : [key, tokens, at - micros(ms), fullAt - micros(ms), ...rest],
       ),
     )
     defer(`UPDATE ${t.ticket} SET reserved_until = reserved_until - ${span} WHERE reserved_until IS NOT NULL`)

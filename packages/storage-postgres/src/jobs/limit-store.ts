@@ -1,11 +1,17 @@
 import type { Charge, LimitCounter, LimitStore, Ticket, TicketLine } from '@litebus/core/adapter'
 import { defaultGroup, laterHold, priorities } from '@litebus/core/internal'
-import { limitValues } from '../lease/lease-context.ts'
+import { chargeValues } from '../lease/lease-context.ts'
 import { isUnwoken } from '../schema/current/ticket-rows.ts'
 import { priorityCodes, storedGroup } from '../sql/stored-message.ts'
 import type { JobParts } from './job-store.ts'
 
-type StoredCounter = readonly [slots: number, tokens: number | null, agoMs: number | null, heldForMs: number]
+type StoredCounter = readonly [
+  slots: number,
+  tokens: number | null,
+  agoMs: number | null,
+  heldForMs: number,
+  provisional: readonly [tokens: number | null, afterMs: number, spent: number] | null,
+]
 type StoredTicket = readonly [
   sequence: string,
   step: string,
@@ -122,7 +128,7 @@ export function createLimitStore({
       return lineOf(JSON.parse(String(line)) as StoredLine)
     },
     async take({ sequence, generation, owner }, group, requests) {
-      const valuesOf = (charge: Charge) => [...limitValues(charge), charge.paidTokens]
+      const valuesOf = (charge: Charge) => chargeValues(charge, charge.paidTokens)
       const stored = requests.map(({ start, ...terms }) => ({
         ...terms,
         ...(start && { of_group: valuesOf(start.group), of_key: valuesOf(start.key) }),
@@ -200,6 +206,14 @@ function ticketOf([
   }
 }
 
-function counterOf([usedSlots, tokens, agoMs, heldForMs]: StoredCounter): LimitCounter {
-  return { usedSlots, tokens: tokens ?? Infinity, chargedAgoMs: agoMs ?? 0, heldForMs }
+function counterOf([usedSlots, tokens, agoMs, heldForMs, provisional]: StoredCounter): LimitCounter {
+  const counter = { usedSlots, tokens: tokens ?? Infinity, chargedAgoMs: agoMs ?? 0, heldForMs }
+  if (provisional === null) return counter
+  const [own, afterMs, spent] = provisional
+  return {
+    ...counter,
+    tokens: own ?? Infinity,
+    chargedAgoMs: counter.chargedAgoMs + afterMs,
+    provisional: { afterMs, spent },
+  }
 }

@@ -151,6 +151,8 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       tenant: 'Tenant id',
       refill_seconds: 'Time in which an empty bucket fills',
       held_until: 'When the last hold of the tenant ends',
+      provisional_seconds: 'How long after counted_at the tenant was last charged while its plan was unknown',
+      provisional_tokens: 'What a full bucket would have lacked after that charge',
     },
   ],
   group_limit: [

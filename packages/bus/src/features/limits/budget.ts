@@ -1,6 +1,5 @@
-import type { TenantLimit } from '@litebus/core'
 import type { Charge, LimitCounter } from '@litebus/core/adapter'
-import { burstOf, leastTokens, tokensOf, unpaidTokens } from '@litebus/core/internal'
+import { burstOf, leastTokens, tokensOf, unpaidTokens, type KeyLimit } from '@litebus/core/internal'
 import type { SlotForecast } from './lead.ts'
 
 /** What the lease of its job lends to a step. */
@@ -38,7 +37,7 @@ const gatherMs = 25
 
 /** What is left of the limits of a group, or of one key in it, while a limiter decides whom to admit. */
 export class Budget {
-  readonly #limit: TenantLimit
+  readonly #limit: KeyLimit
   readonly #heldForMs: number
   /** The slots that all instances are expected to free within the lead. */
   readonly #freedSlots: number
@@ -47,7 +46,7 @@ export class Budget {
   #tokens: number
   readonly #reserved = { slots: 0, tokens: 0 }
 
-  constructor(limit: TenantLimit, { usedSlots, ...counter }: LimitCounter, { running, freed }: SlotForecast) {
+  constructor(limit: KeyLimit, { usedSlots, ...counter }: LimitCounter, { running, freed }: SlotForecast) {
     this.#limit = limit
     this.#heldForMs = counter.heldForMs
     this.#slots = (limit.concurrency ?? Infinity) - usedSlots
@@ -78,10 +77,9 @@ export class Budget {
 
   /** Takes the slot and the tokens of a step, and returns what the store has to check and charge for it. */
   spend(cost: number, lent: Lent): Charge {
-    const { concurrency, rateLimit } = this.#limit
     const charge = {
-      concurrency: lent.slot ? undefined : concurrency,
-      rateLimit,
+      ...this.#limit,
+      ...(lent.slot && { concurrency: undefined }),
       paidTokens: Number(lent.token),
     }
     if (!lent.slot) this.#slots -= 1

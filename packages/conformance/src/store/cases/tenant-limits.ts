@@ -1,5 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import type { LeasedEnvelope, LeaseRequest } from '@litebus/core/adapter'
+import { unknownPlan } from '@litebus/core/internal'
 import {
   aMessage,
   aRequest,
@@ -150,6 +151,74 @@ export const tenantLimitCases: readonly StoreCase[] = [
         deepStrictEqual(only((await leaseSoon(fixture, fixture.inbox, request)).envelopes).suspect, isSuspect)
       await fixture.pass(100)
       deepStrictEqual(await leaseAll(fixture.inbox, request), [])
+    },
+  })),
+  {
+    ...common,
+    title: 'charges a suspect by the plan of its tenant',
+    async run(fixture) {
+      const request = { leaseMs: 50, tenantLimits: { ...hourly(1), overrides: () => hourly(5) } }
+      await fixture.inbox.append([aMessage({ tenantId: 'a' })])
+      for (const isSuspect of [false, false, true]) {
+        const envelope = only((await leaseSoon(fixture, fixture.inbox, request)).envelopes)
+        deepStrictEqual(envelope.suspect, isSuspect)
+        if (isSuspect) await fixture.inbox.settle(succeeded([envelope]))
+      }
+      await fixture.inbox.append(messages(5, () => ({ tenantId: 'a' })))
+      deepStrictEqual((await leaseAll(fixture.inbox, { ...request, leaseMs: hour })).length, 2)
+    },
+  },
+  ...(
+    [
+      [
+        'an unused quota',
+        hourly(3),
+        [
+          ['unknown', 3],
+          ['unknown', 0],
+          [20, 17],
+        ],
+      ],
+      [
+        'a used quota',
+        hourly(3),
+        [
+          [20, 5, 5],
+          ['unknown', 3],
+          [20, 12],
+          ['unknown', 0],
+        ],
+      ],
+      [
+        'the common quota',
+        hourly(3),
+        [
+          [3, 2, 2],
+          ['unknown', 1],
+          [3, 0],
+        ],
+      ],
+      [
+        'a quota without a common rate',
+        { concurrency: 50 },
+        [
+          ['unknown', 4, 4],
+          [20, 16],
+        ],
+      ],
+    ] as const
+  ).map(([name, limits, rounds]): StoreCase => ({
+    ...common,
+    title: `takes from ${name} only what is spent while the plan is unknown`,
+    async run(fixture) {
+      await fixture.inbox.append(messages(30, () => ({ tenantId: 'a' })))
+      for (const [burst, expected, limit = 30] of rounds) {
+        const { inbox } = await fixture.another()
+        const overrides = () => (burst === 'unknown' ? unknownPlan : hourly(burst))
+        const { envelopes } = await inbox.lease(aRequest({ limit, tenantLimits: { ...limits, overrides } }))
+        deepStrictEqual(envelopes.length, expected)
+        await inbox.settle(succeeded(envelopes))
+      }
     },
   })),
   {

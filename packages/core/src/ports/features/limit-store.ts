@@ -9,6 +9,11 @@ export interface LimitCounter {
   readonly tokens: number
   /** The time since that charge. */
   readonly chargedAgoMs: number
+  /**
+   * Present if provisional charges have followed. They have lowered `tokens`, but have neither refilled nor capped the bucket.
+   * The last came `afterMs` later, and would have left a full bucket short of `spent` tokens.
+   */
+  readonly provisional?: { readonly afterMs: number; readonly spent: number } | undefined
   /** The rest of its hold, or 0. */
   readonly heldForMs: number
 }
@@ -77,6 +82,8 @@ export interface TicketLine {
 export interface Charge extends TenantLimit {
   /** How many of the step's tokens the lease of its job has already taken from this counter. */
   readonly paidTokens: number
+  /** Whether these limits only stand in for a plan that is unknown; see {@link LimitCounter.provisional}. */
+  readonly isProvisional?: boolean
 }
 
 /** A step that is to start or to wait. */

@@ -284,22 +284,31 @@ export function limitedBatch(
 /** What a function in `overrides` gives the stores while the limits of a tenant are being looked up. Nothing starts under it. */
 export const pendingPlan: TenantLimit = Object.freeze({ concurrency: 0 })
 
+/** The limits of one key. They are provisional if they are the common ones, and stand in for a plan that could not be looked up. */
+export interface KeyLimit extends TenantLimit {
+  readonly isProvisional?: boolean
+}
+
+/** What a function in `overrides` gives the stores once the first lookup for a tenant has failed or hung for too long. */
+export const unknownPlan: KeyLimit = Object.freeze({ isProvisional: true })
+
 /** Whether the limits of a tenant are being looked up. */
 export function isPlanPending(limits: TenantLimits | undefined, tenantId: string): boolean {
   return limitOfTenant(limits, tenantId)?.concurrency === pendingPlan.concurrency
 }
 
 /** The limit of one tenant, if it has any. Messages without a tenant have none. */
-export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): TenantLimit | undefined {
+export function limitOfTenant(limits: TenantLimits | undefined, tenantId = ''): KeyLimit | undefined {
   if (limits === undefined || tenantId === '') return undefined
   const { overrides = {} } = limits
-  const own =
+  const own: KeyLimit | undefined =
     typeof overrides === 'function'
       ? (overrides(tenantId) as TenantLimit | undefined)
       : Object.hasOwn(overrides, tenantId)
         ? overrides[tenantId]
         : undefined
   const { concurrency = limits.concurrency, rateLimit = limits.rateLimit } = own ?? {}
+  if (own?.isProvisional === true) return { concurrency, rateLimit, isProvisional: true }
   return (concurrency ?? rateLimit) === undefined ? undefined : { concurrency, rateLimit }
 }
 

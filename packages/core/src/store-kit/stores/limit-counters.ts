@@ -1,7 +1,7 @@
 /* The arithmetic of the counters in a `LimitStore`, for the storages and the bus. */
 import type { RateLimit } from '../../ports/queue/lease.ts'
 import type { Charge, LimitCounter, LimitHold } from '../../ports/features/limit-store.ts'
-import { burstOf } from './lease-request.ts'
+import { burstOf, type KeyLimit } from './lease-request.ts'
 
 /**
  * The tokens that a step needs to start. It is less than one, so that a job can be woken ahead of its token. As the debt stays
@@ -12,19 +12,57 @@ export const leastTokens = 0.5
 /** The most woken tickets that `LimitStore.read` adds to its answer. */
 export const maxWokenTickets = 1000
 
+/** How long a bucket is kept after a provisional charge, since only the unknown plan could tell when it is full. */
+export const provisionalKeepMs: number = 31 * 86_400_000
+
+/** The state of a token bucket. */
+export type TokenBucket = Pick<LimitCounter, 'tokens' | 'chargedAgoMs' | 'provisional'>
+
 /**
  * The tokens of a bucket now. It owes at most one period, even after its rate was lowered. The absolute value keeps a clock that
  * was set back from stopping it.
  */
 export function tokensOf(
-  { tokens, chargedAgoMs }: Pick<LimitCounter, 'tokens' | 'chargedAgoMs'>,
+  { tokens, chargedAgoMs, provisional }: TokenBucket,
   rate: RateLimit | undefined,
 ): number {
   if (rate === undefined) return Infinity
-  return Math.min(
-    burstOf(rate),
-    Math.max(tokens, -rate.max) + (Math.abs(chargedAgoMs) * rate.max) / rate.perMs,
-  )
+  const { afterMs = 0, spent = -Infinity } = provisional ?? {}
+  const left = Math.min(tokens + refillOf(afterMs, rate), burstOf(rate) - spent)
+  return Math.min(burstOf(rate), Math.max(left, -rate.max) + refillOf(chargedAgoMs - afterMs, rate))
+}
+
+function refillOf(ms: number, rate: RateLimit | undefined): number {
+  return rate === undefined ? 0 : (Math.abs(ms) * rate.max) / rate.perMs
+}
+
+/**
+ * A bucket after `count` tokens are taken, and for how long it has to be stored. Undefined if these limits have no bucket.
+ *
+ * An ordinary charge stores the level by its own rate and `burst`. A provisional one must not, because the common `burst` would cut
+ * a larger quota down for good. It records only what was spent, and `tokensOf` applies that to whichever plan it is given.
+ *
+ * Example: a key has 150 of 200 tokens, and the common `burst` is 10. After 10 provisional charges, `tokens` is 140 and `spent` is 10.
+ * That leaves min(140, 10 - 10) = 0 tokens under the common limits, and min(140, 200 - 10) = 140 under the plan.
+ */
+export function afterCharge(
+  bucket: TokenBucket,
+  { rateLimit: rate, isProvisional }: KeyLimit,
+  count: number,
+): (TokenBucket & { readonly keepMs: number }) | undefined {
+  const tokens = tokensOf(bucket, rate) - count
+  const keepMs = rate === undefined ? 0 : ((burstOf(rate) - Math.min(0, tokens)) * rate.perMs) / rate.max
+  if (isProvisional !== true) return rate && { tokens, chargedAgoMs: 0, keepMs }
+  const { chargedAgoMs, provisional: { afterMs, spent } = { afterMs: 0, spent: 0 } } = bucket
+  return {
+    tokens: bucket.tokens - count,
+    chargedAgoMs,
+    provisional: {
+      afterMs: chargedAgoMs,
+      spent: Math.max(0, spent - refillOf(chargedAgoMs - afterMs, rate)) + count,
+    },
+    keepMs: Math.max(keepMs, provisionalKeepMs),
+  }
 }
 
 /** Whether a counter lets a step start, by the rule of `LimitStore.take`. */

@@ -1,7 +1,7 @@
 import type { AxisNames, Names } from '../../sql/names.ts'
 import { isSuspect } from './examine-key.ts'
 import { fromMicros, isolationGuard, micros } from './function-parts.ts'
-import { heldForMs, tokens } from './group-limits.ts'
+import { heldForMs } from './group-limits.ts'
 import {
   filterParameters,
   isCandidate,
@@ -14,7 +14,7 @@ import {
   tenantLineFrom,
   tenantOfRow,
 } from './line.ts'
-import { tenantAllowance, tenantLock, withCounter } from './tenant-counters.ts'
+import { tenantAllowance, tenantLock, tokens, withCounter } from './tenant-counters.ts'
 
 /** Selects the place of the first wanted row of `u.tenant` from a place on, leased or not. */
 function firstPlace(names: AxisNames, start: string): string {

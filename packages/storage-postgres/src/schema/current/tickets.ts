@@ -7,10 +7,10 @@
 import { leastTokens, maxWokenTickets } from '@litebus/core/internal'
 import type { Names } from '../../sql/names.ts'
 import { isolationGuard } from './function-parts.ts'
-import { heldForMs, leasedMessages, limitLock, tokens } from './group-limits.ts'
+import { countedSeconds, heldForMs, leasedMessages, limitLock } from './group-limits.ts'
 import { lineSettings } from './line.ts'
 import { goneOwners } from './lost-leases.ts'
-import { limitColumns, tenantLock } from './tenant-counters.ts'
+import { afterCharge, bucketColumns, limitColumns, setBucket, tenantLock, tokens } from './tenant-counters.ts'
 import { isUnwoken, runningSteps } from './ticket-rows.ts'
 
 export function ticketFunctions(names: Names): readonly string[] {
@@ -21,10 +21,11 @@ export function ticketFunctions(names: Names): readonly string[] {
 function counter(names: Names, key?: string): string {
   const row =
     key === undefined
-      ? `${names.groupLimit} t where t.axis = 'inbox' and t.group_name = p_group`
-      : `${names.inbox.tenant} t where t.group_name = p_group and t.tenant = ${key}`
-  return `select ${leasedMessages(names.inbox)} + ${runningSteps(names, key)} as slots, t.tokens, t.counted_at, t.held_until
-      from (select) one left join lateral (select t.* from ${row} offset 0) t on true`
+      ? `t.*, 0::double precision as refill_seconds, null::double precision as provisional_seconds, null::double precision as provisional_tokens
+        from ${names.groupLimit} t where t.axis = 'inbox' and t.group_name = p_group`
+      : `t.* from ${names.inbox.tenant} t where t.group_name = p_group and t.tenant = ${key}`
+  return `select ${leasedMessages(names.inbox)} + ${runningSteps(names, key)} as slots, t.held_until, t.${bucketColumns.join(', t.')}
+      from (select) one left join lateral (select ${row} offset 0) t on true`
 }
 
 /** Returns a `TicketLine` as JSON, with arrays in place of objects. `p_after` has a key for each priority. */
@@ -33,7 +34,10 @@ function readTickets(names: Names): string {
   const inLine = `from ${ticket} k where k.group_name = p_group and k.priority = v_priority and ${isUnwoken}`
   const asTicket = `json_build_array(k.seq::text, k.step, k.limit_key, k.cost, k.position, k.priority, k.job_group = p_group,
       1000 * date_part('epoch', k.reserved_until - v_now), k.job_group)`
-  const asJson = `json_build_array(t.slots, t.tokens, 1000 * date_part('epoch', v_now - t.counted_at), ${heldForMs})`
+  // Release 3.0 reads only four members. If those showed a token that `take_tickets` refuses, it would ask again without a pause.
+  const asJson = `json_build_array(t.slots, least(t.tokens, 1 - t.provisional_tokens),
+      1000 * (${countedSeconds} - coalesce(t.provisional_seconds, 0)), ${heldForMs},
+      case when t.provisional_tokens is not null then json_build_array(t.tokens, 1000 * t.provisional_seconds, t.provisional_tokens) end)`
   return `create or replace function ${inbox.fn('read_tickets')}(
   p_group text, p_after text[], p_max_keys integer, p_per_key integer, p_keys text[], p_seqs bigint[], p_lapsed_ms double precision
 ) returns text
@@ -80,18 +84,17 @@ end $litebus$`
 }
 
 /**
- * Returns whether each step has started, or null if the lease is lost. A charge in `p_requests` is an array: the limits as in
- * `p_limits` of a lease, and then the paid tokens.
+ * Returns whether each step has started, or null if the lease is lost. A charge in `p_requests` is an array from `chargeValues`.
  */
 function takeTickets(names: Names): string {
   const { ticket, groupLimit, inbox } = names
   const judge = (
     charge: string,
     key?: string,
-  ): string => `select p_concurrency is not null as has_slot, p_rate, p_burst,
-        ${tokens} - greatest(0, r.cost - c.paid) as tokens_left,
+  ): string => `select p_concurrency is not null as has_slot, p_rate is not null or p_is_provisional as has_bucket, b.*,
         ${heldForMs} = 0 and (t.slots < p_concurrency) is not false and (${tokens} + c.paid >= ${String(leastTokens)}) is not false as allows
-      from (select ${limitColumns(charge)}, (${charge} ->> 4)::double precision as paid) c, (${counter(names, key)}) t`
+      from (select ${limitColumns(charge)}, (${charge} ->> 4)::double precision as paid) c, (${counter(names, key)}) t,
+        lateral (${afterCharge('greatest(0, r.cost - c.paid)')}) b`
   return `create or replace function ${inbox.fn('take_tickets')}(
   p_seq bigint, p_generation bigint, p_owner text, p_group text, p_requests jsonb
 ) returns text
@@ -132,15 +135,14 @@ begin
     if v_starts then
       v_has_group_slot := v_group.has_slot;
       v_has_key_slot := v_key.has_slot;
-      if v_group.p_rate is not null then
-        insert into ${groupLimit} (axis, group_name, tokens, counted_at, leased) values ('inbox', p_group, v_group.tokens_left, v_now, '{}')
+      if v_group.has_bucket then
+        insert into ${groupLimit} (axis, group_name, tokens, counted_at, leased) values ('inbox', p_group, v_group.tokens, v_now, '{}')
         on conflict (axis, group_name) do update set tokens = excluded.tokens, counted_at = excluded.counted_at;
       end if;
-      if v_key.p_rate is not null then
-        insert into ${inbox.tenant} (group_name, tenant, tokens, counted_at, refill_seconds, leased)
-        values (p_group, r.key, v_key.tokens_left, v_now, (v_key.p_burst - v_key.tokens_left) / v_key.p_rate, '{}')
-        on conflict (group_name, tenant) do update
-        set tokens = excluded.tokens, counted_at = excluded.counted_at, refill_seconds = excluded.refill_seconds;
+      if v_key.has_bucket then
+        insert into ${inbox.tenant} (group_name, tenant, ${bucketColumns.join(', ')}, leased)
+        values (p_group, r.key, v_key.${bucketColumns.join(', v_key.')}, '{}')
+        on conflict (group_name, tenant) do update set ${setBucket};
       end if;
     end if;
     if v_job.has_tickets then delete from ${ticket} k where k.seq = p_seq and k.step = r.step; end if;

@@ -1,10 +1,12 @@
 import type { Migration } from '../migration.ts'
+import { addProvisionalCharges } from './provisional-charges.ts'
 
 /** The upgrade to version 11. No row changes. */
 export const version11: Migration = {
   version: 11,
   name: 'leases of woken jobs',
   isAdditive: true,
+  statements: addProvisionalCharges,
   formerSignatures: ({ inbox, outbox }) =>
     [inbox, outbox].map(
       (axis) =>
