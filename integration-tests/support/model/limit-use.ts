@@ -24,6 +24,8 @@ export interface LimitUse {
   readonly lagMs?: number
   /** If present, the limit is that of one key, and this many other keys have a step that waits for a token or is held. */
   readonly waitingKeys?: number
+  /** The limits of the one tenant of all messages, in the group of the workflows. */
+  readonly ofTenant?: TenantLimit
 }
 
 export interface LimitVerdict {
@@ -42,7 +44,7 @@ const storeCalls = 'lease settle release read take wake drop open save checkpoin
 
 export async function judgeLimitUse(world: World, use: LimitUse): Promise<LimitVerdict> {
   const { clock } = world
-  const { limit, stepMs, instances = 1, others, lagMs = 0, waitingKeys } = use
+  const { limit, stepMs, instances = 1, others, lagMs = 0, waitingKeys, ofTenant } = use
   const calls: number[] = []
   const seen = { runs: 0, others: 0, isOver: false }
   const process = new SimulatedProcess(clock, () => undefined)
@@ -88,9 +90,12 @@ export async function judgeLimitUse(world: World, use: LimitUse): Promise<LimitV
           },
         }
   const storages = Array.from({ length: instances }, () => process.connect(world.open('a')))
-  const buses = storages.map((storage) =>
-    createBus({ storage, clock, logger, handlers, groups: { ai: { ...ai, stepsOnly: true } } }),
-  )
+  const groups = {
+    ai: { ...ai, stepsOnly: true },
+    ...(ofTenant && { default: { tenantLimits: { concurrency: 1, overrides: () => ofTenant } } }),
+  }
+  const sent = ofTenant && { tenantId: 'acme' }
+  const buses = storages.map((storage) => createBus({ storage, clock, logger, handlers, groups }))
   const [bus] = buses as [(typeof buses)[number]]
   const numbers = (length: number) => Array.from({ length }, (_, message) => ({ message }))
   const perMs = Math.min(
@@ -104,9 +109,9 @@ export async function judgeLimitUse(world: World, use: LimitUse): Promise<LimitV
     // The hold lets all jobs get their tickets before the first call.
     await limits.hold('ai', undefined, 1000)
     const jobs = Math.ceil(perMs * (warmUpMs + measuredMs + 2500)) + 10
-    await during(bus.sendBatch(ask, numbers(jobs)))
+    await during(bus.sendBatch(ask, numbers(jobs), sent))
     await passUntil(() => seen.runs >= jobs)
-    if (others !== undefined) await during(bus.sendBatch(other, numbers(others.count)))
+    if (others !== undefined) await during(bus.sendBatch(other, numbers(others.count), sent))
     for (const name of storeCalls) process.lagMs.set(name, lagMs)
     const latest = clock.monotonic() + 60_000
     await passUntil(() => calls.length > 0 || clock.monotonic() > latest)
@@ -193,6 +198,14 @@ export const limitUses: readonly (readonly [string, LimitUse])[] = [
     'the rate of a key on a slow store, beside 10,000 others',
     { limit: perSecond(10), stepMs: 20, lagMs: 20, waitingKeys: 10_000 },
   ],
+  [
+    'a rate beside a backlog of their tenant, which has a plan',
+    { limit: perSecond(10), stepMs: 20, others: backlog, ofTenant: { concurrency: 100 } },
+  ],
+  [
+    'a concurrency for steps that last 20 calls of the store',
+    { limit: { concurrency: 2 }, stepMs: 400, lagMs: 20 },
+  ],
 ]
 
 /** Further ones, which need nothing else from a storage. */
@@ -207,6 +220,10 @@ export const furtherLimitUses: typeof limitUses = [
     { limit: { concurrency: 3 }, stepMs: 400, others: backlog, instances: 3 },
   ],
   ['a concurrency on a slow store', { limit: { concurrency: 2 }, stepMs: 1500, lagMs: 20 }],
+  [
+    'a rate beside a backlog that keeps their tenant at its limit',
+    { limit: perSecond(10), stepMs: 20, others: backlog, ofTenant: { concurrency: 6 } },
+  ],
   [
     'the concurrency of a key beside 1,000 others',
     { limit: { concurrency: 1 }, stepMs: 300, waitingKeys: 1000, others: backlog },

@@ -165,7 +165,8 @@ function takeWoken(pass: Pass, sequences: readonly string[]): void {
       isFull(pass) ||
       state.queueOf(row.message) !== queue ||
       row.lease !== undefined ||
-      !isReady(pass, row)
+      !isReady(pass, row) ||
+      !isAdmitted(pass, row)
     )
       continue
     const lane = state.laneOf(row)

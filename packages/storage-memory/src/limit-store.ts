@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { LimitCounter, LimitStore, Ticket, TicketLine, TicketQuery } from '@litebus/core/adapter'
+import type { Lease, LimitCounter, LimitStore, Ticket, TicketLine, TicketQuery } from '@litebus/core/adapter'
 import {
   allowsStart,
   defaultGroup,
@@ -17,6 +17,10 @@ import type { StoredTicket } from './tickets.ts'
 
 /** Builds the holds and tickets of an inbox. */
 export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
+  function drop(lease: Lease, step: string): void {
+    const job = fenced(state, lease)
+    if (job !== undefined) state.dropTickets(job, step)
+  }
   return {
     hold(group, key, forMs) {
       const { limits, tenants } = state.queueOf({ group })
@@ -62,7 +66,8 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       const queue = state.queueOf({ group })
       const home = state.queueOf(job.message).tickets
       const now = clock.now()
-      const started = requests.map(({ start, ...terms }) => {
+      const started = requests.map(({ start, follows, ...terms }) => {
+        if (follows !== undefined) drop(follows.lease, follows.step)
         const starts =
           start !== undefined &&
           allowsStart(counterOf(queue, now), start.group) &&
@@ -96,8 +101,7 @@ export function createMemoryLimits(state: AxisState, clock: Clock): LimitStore {
       return Promise.resolve(true)
     },
     drop(lease, step) {
-      const job = fenced(state, lease)
-      if (job !== undefined) state.dropTickets(job, step)
+      drop(lease, step)
       return Promise.resolve()
     },
   }

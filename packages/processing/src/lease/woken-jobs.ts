@@ -8,6 +8,8 @@ import type { RunQueue } from '../run/run-queue.ts'
 
 /** A longer list means that the jobs do not come. */
 const maxExpected = 100
+/** How many lease calls ask for a job in a group that is at a limit. The job may also have gone to another instance. */
+const maxAsks = 16
 
 /** The woken jobs of one processor. */
 export class WokenJobs {
@@ -16,7 +18,10 @@ export class WokenJobs {
   /** The sequences of the woken jobs that are not held here, and that no lease call has asked for. */
   readonly #expected = new Set<string>()
   readonly #overtaking = new Set<HeldWork>()
+  /** The jobs that a limit of their own group may have kept back, and how often they were asked for. */
+  readonly #keptBack = new Map<string, number>()
   #hasBacklog = false
+  #isLimited = false
 
   constructor(queue: RunQueue, concurrency: () => number) {
     this.#queue = queue
@@ -32,7 +37,8 @@ export class WokenJobs {
 
   /** Whether a lease call should ask for the expected jobs. Without a backlog in the store, an ordinary call finds them. */
   get needsLease(): boolean {
-    return this.#expected.size > 0 && (this.#hasBacklog || this.#queue.startable > 0) && this.room > 0
+    const isBehind = this.#hasBacklog || this.#isLimited || this.#queue.startable > 0
+    return this.#expected.size + this.#keptBack.size > 0 && isBehind && this.room > 0
   }
 
   expect(sequences: readonly string[]): void {
@@ -42,16 +48,23 @@ export class WokenJobs {
     this.#promote((sequence) => this.#expected.delete(sequence))
   }
 
-  /** The sequences for a lease call. Each is asked for once, unless it is expected again. */
+  /** The sequences for a lease call. Each is asked for once, unless it is expected again or kept back. */
   takeExpected(): string[] {
-    const sequences = [...this.#expected]
+    const sequences = [...new Set([...this.#keptBack.keys(), ...this.#expected])]
     this.#expected.clear()
     return sequences
   }
 
   /** To be called when the rows of a batch are queued. `asked` is the member `woken` of its request. */
-  leased({ envelopes, more }: LeaseBatch, asked: readonly string[] | undefined): void {
-    if (asked === undefined) this.#hasBacklog = more
+  leased(
+    { envelopes, more, limitedBy, hasLimitedTenants }: LeaseBatch,
+    asked: readonly string[] | undefined,
+  ): void {
+    if (asked === undefined) {
+      this.#hasBacklog = more
+      this.#isLimited = limitedBy !== undefined || hasLimitedTenants === true
+    } else this.#countAsks(asked)
+    for (const { lease } of envelopes) this.#keptBack.delete(lease.sequence)
     const wanted = asked === undefined ? this.#expected : new Set(asked)
     if (wanted.size === 0) return
     this.#promote((sequence) => wanted.has(sequence))
@@ -59,6 +72,16 @@ export class WokenJobs {
     // A full batch has left the others for the next call.
     if (asked !== undefined && envelopes.length > 0 && this.room <= 0)
       for (const sequence of wanted) this.#expected.add(sequence)
+  }
+
+  /** The next slot or token of a limited group would go to its backlog, so the jobs are asked for before each ordinary call. */
+  #countAsks(asked: readonly string[]): void {
+    for (const sequence of asked) {
+      const asks = (this.#keptBack.get(sequence) ?? 0) + 1
+      this.#keptBack.delete(sequence)
+      if (this.#isLimited && asks < maxAsks && this.#keptBack.size < maxExpected)
+        this.#keptBack.set(sequence, asks)
+    }
   }
 
   #promote(isWoken: (sequence: string) => boolean): void {

@@ -83,6 +83,9 @@ async function take(
   if (hasStarts) await lockCell(own.run, t, cell)
   const job = await unit.lockLeased(lease)
   if (job?.state !== State.leased) return undefined
+  for (const { lease: ended, step } of requests.flatMap(({ follows }) => follows ?? []))
+    own.defer(`DELETE FROM ${t.ticket}
+      WHERE ${isTicket(Number(ended.sequence), step)} AND generation = ${literal(Number(ended.generation))}`)
   const usage = hasStarts
     ? await readUsage(context, unit.read, group, { keys: requests.map(({ key }) => key) })
     : undefined

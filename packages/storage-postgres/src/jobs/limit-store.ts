@@ -129,8 +129,9 @@ export function createLimitStore({
     },
     async take({ sequence, generation, owner }, group, requests) {
       const valuesOf = (charge: Charge) => chargeValues(charge, charge.paidTokens)
-      const stored = requests.map(({ start, ...terms }) => ({
+      const stored = requests.map(({ start, follows, ...terms }) => ({
         ...terms,
+        ...(follows && { follows: [follows.lease.sequence, follows.lease.generation, follows.step] }),
         ...(start && { of_group: valuesOf(start.group), of_key: valuesOf(start.key) }),
       }))
       const [started] = await firstRow(

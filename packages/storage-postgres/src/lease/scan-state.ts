@@ -95,8 +95,6 @@ export class ScanState {
    * leased alone.
    */
   suspects: readonly string[] = []
-  /** With tenant limits, tenants among which are those of the suspects. Their leases are charged by their own plans too. */
-  tenantsOfSuspects: readonly string[] = []
   nextSweepMs = 0
   /** How long the last sweep took. */
   sweptInMs = 0

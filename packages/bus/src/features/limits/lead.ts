@@ -19,6 +19,8 @@ const few = { steps: 2, weight: 0.002 }
 interface Running {
   readonly key: string
   readonly startedAt: number
+  /** Whether a forecast has found its end within the lead. */
+  isForeseen?: boolean
 }
 
 /** The steps that have slots in this process, of a group or of one key. */
@@ -75,6 +77,7 @@ export class Lead {
 
   forecast(leadMs: number, key?: string): SlotForecast {
     const steps = [...this.#running].filter((step) => step.key === (key ?? step.key))
+    for (const step of steps) step.isForeseen = this.#leftMs(step) <= this.ms
     const usualMs = this.#usualMs ?? Infinity
     // A step that is far beyond its usual end may last any time.
     const ending = steps
@@ -87,10 +90,15 @@ export class Lead {
     return { running: steps.length, freed: leadMs > 0 ? freed : 0 }
   }
 
-  /** The time until the end of a further step comes within the lead. */
+  /** The time until the end of a further step comes within the lead. For a step that is shorter than the lead, that is its start. */
   nextForecastInMs(): number {
-    const waitsMs = this.#running.values().map((step) => Math.ceil(this.#leftMs(step) - this.ms))
-    return waitsMs.reduce((least, waitMs) => (waitMs > 0 ? Math.min(least, waitMs) : least), Infinity)
+    return this.#running
+      .values()
+      .filter(({ isForeseen }) => isForeseen !== true)
+      .reduce(
+        (least, step) => Math.min(least, Math.max(1, Math.ceil(this.#leftMs(step) - this.ms))),
+        Infinity,
+      )
   }
 
   #leftMs({ startedAt }: Running): number {

@@ -10,6 +10,7 @@
  *   are free (`lead.ts`). The job overtakes the other messages of its group, and stays in its run for the rest of the time.
  * - A pass is one decision of the limiter. It reads some tickets (`key-search.ts`) and the counters, lets `turns.ts` choose, starts the
  *   chosen steps that are asking, and wakes the others.
+ * - A step that ends hands its slots over to one that already waits for them in its run, with one call of the store and no pass.
  *
  * Invariant. Only `LimitStore.take` takes slots and tokens, atomically and right before the work of the step. A reservation is only a
  * hint. So woken jobs that arrive together cannot exceed a limit, a job that never arrives wastes nothing, and a step is turned
@@ -25,6 +26,7 @@ import {
   type LeaseBatch,
   type LimitStore,
   type ProcessorLimits,
+  type Ticket,
   type TicketLine,
   type TicketTerms,
   type Timer,
@@ -36,7 +38,7 @@ import { isAdmittedByLease, type Ask, type StepLimiter } from '../step-limiter.t
 import { KeySearch } from './key-search.ts'
 import { Lead, longestStayMs } from './lead.ts'
 import type { MessageTurns } from './message-turns.ts'
-import { chooseTurns, earlyMs, type Start, type Turns } from './turns.ts'
+import { chooseTurns, earlyMs, takeOver, type Start, type Turns } from './turns.ts'
 import { idOf, idOfAsk, isWoken, lateness, type Answer, type LocalStep, type Waiter } from './waiters.ts'
 
 /** How often a refused step whose run is alive looks for a slot that another instance has given it. */
@@ -166,10 +168,9 @@ export class Limiter implements StepLimiter {
   async #pass(): Promise<number> {
     const { group, store, clock, control, messages } = this.#parts
     await messages?.letLease()
-    const locals = [...this.#locals.values()]
+    let locals = [...this.#locals.values()]
     if (this.#isClosed && locals.length === 0) return Infinity
-    const asking = locals.filter(({ answer }) => answer !== undefined)
-    for (const { ask } of asking) this.#locals.delete(idOfAsk(ask))
+    let asking: readonly LocalStep[] | undefined
     try {
       if (!control.isKnown) await control.read()
       this.passedAt = clock.monotonic()
@@ -179,15 +180,18 @@ export class Limiter implements StepLimiter {
       )
       const sequences = [...new Set(locals.map(({ ask }) => ask.lease.sequence))]
       const line = await store.read({ ...query, group, sequences, lapsedMs: lateness.forgottenMs })
+      // A step may have taken over a slot during the read.
+      locals = locals.filter((one) => this.#isLocal(one))
+      asking = this.#withdraw(locals)
       const turns = control.isPaused ? undefined : this.#choose(line, locals, query.after)
       const { starts = [], stays = [], wakes = [] } = turns ?? {}
-      for (const { local } of stays) if (local !== undefined) this.#stay(local)
+      for (const { local, lacksSlotOf } of stays) if (local !== undefined) this.#stay(local, lacksSlotOf)
       const answered = asking.filter((one) => !stays.some(({ local }) => local === one))
       const [hasWoken, ...races] = await Promise.all([
         this.#wake(line, wakes, sequences),
         ...Map.groupBy(answered, ({ ask }) => ask.lease.sequence)
           .values()
-          .map((ofJob) => this.#answer(ofJob, line, starts)),
+          .map((ofJob) => this.#answer(ofJob, line.tickets, starts)),
       ])
       const isOutdated = hasWoken === 'outdated' || races.includes('outdated')
       const searchMs = turns === undefined ? Infinity : this.#search.record(query, line, turns, this.passedAt)
@@ -198,12 +202,22 @@ export class Limiter implements StepLimiter {
       this.#scheduleNext(Math.max(1, this.passedAt + waitMs - clock.monotonic()))
       return hasWoken === 'woken' ? 0 : waitMs
     } catch (error) {
-      for (const { ask, answer } of asking) {
-        if (this.#locals.get(idOfAsk(ask))?.answer === answer) this.#locals.delete(idOfAsk(ask))
-        answer?.reject(error)
-      }
+      const failed = asking ?? locals.filter((one) => this.#isLocal(one))
+      this.#withdraw(failed)
+      for (const { answer } of failed) answer?.reject(error)
       throw error
     }
+  }
+
+  #isLocal(local: LocalStep): boolean {
+    return this.#locals.get(idOfAsk(local.ask)) === local
+  }
+
+  /** Returns the steps that await an answer, and keeps anybody else from answering them. */
+  #withdraw(locals: readonly LocalStep[]): readonly LocalStep[] {
+    const asking = locals.filter(({ answer }) => answer !== undefined)
+    for (const local of asking) if (this.#isLocal(local)) this.#locals.delete(idOfAsk(local.ask))
+    return asking
   }
 
   #choose(line: TicketLine, locals: readonly LocalStep[], after: Turns['after']): Turns {
@@ -219,7 +233,8 @@ export class Limiter implements StepLimiter {
     })
   }
 
-  #stay(local: LocalStep): void {
+  #stay(local: LocalStep, lacksSlotOf?: LocalStep['lacksSlotOf']): void {
+    local.lacksSlotOf = lacksSlotOf
     local.staysSince ??= this.#parts.clock.monotonic()
     this.#locals.set(idOfAsk(local.ask), local)
   }
@@ -256,19 +271,19 @@ export class Limiter implements StepLimiter {
   /** Starts the chosen steps of one job, and stores the tickets that its other asking steps lack. It never rejects. */
   async #answer(
     locals: readonly LocalStep[],
-    line: TicketLine,
+    tickets: readonly Ticket[],
     chosen: readonly Start[],
-  ): Promise<'outdated' | undefined> {
+  ): Promise<'started' | 'outdated' | undefined> {
     const { store, group, clock } = this.#parts
     const starts = chosen.filter(({ waiter }) => waiter.local && locals.includes(waiter.local))
     const starting = new Set(starts.map(({ waiter }) => waiter.local))
-    const unwoken = new Set(line.tickets.filter((one) => one.reservedForMs === undefined).map(idOf))
+    const unwoken = new Set(tickets.filter((one) => one.reservedForMs === undefined).map(idOf))
     const unstored = locals.filter(
       (one) => !starting.has(one) && !unwoken.has(idOfAsk(one.ask)) && !isAdmittedByLease(one.ask),
     )
     const termsOf = ({ step, key, cost, position }: TicketTerms) => ({ step, key, cost, position })
     const requests = [
-      ...starts.map(({ waiter, start }) => ({ ...termsOf(waiter), start })),
+      ...starts.map(({ waiter, start, follows }) => ({ ...termsOf(waiter), start, follows })),
       ...unstored.map(({ ask }) => termsOf(ask)),
     ]
     const { lease, loan } = (locals[0] as LocalStep).ask
@@ -305,7 +320,8 @@ export class Limiter implements StepLimiter {
       // This has no effect on the steps that have started.
       for (const local of locals)
         if (!staying.has(local)) local.answer?.resolve(started === undefined ? 'leaseLost' : 'refused')
-      return started?.slice(0, starts.length).includes(false) === true ? 'outdated' : undefined
+      if (started === undefined || starts.length === 0) return undefined
+      return started.slice(0, starts.length).includes(false) ? 'outdated' : 'started'
     } catch (error) {
       for (const { answer } of locals) answer?.reject(error)
       return undefined
@@ -319,15 +335,30 @@ export class Limiter implements StepLimiter {
     return staysSince === undefined ? longestStayMs : staysSince + longestStayMs - clock.monotonic()
   }
 
-  #slotsOf(
-    { lease, step, key, loan }: Ask,
-    { isLent, isStored }: Record<'isLent' | 'isStored', boolean>,
-  ): AsyncDisposable {
+  /** Frees the stored slots of a step that has ended. If that fails, they are free at the end of its run. */
+  async #free({ lease, step, key }: Ask): Promise<void> {
+    const { store, control, messages, onError } = this.#parts
+    const mayFollow = (one: LocalStep): boolean =>
+      (one.lacksSlotOf === 'group' || (one.lacksSlotOf === 'key' && one.ask.key === key)) &&
+      one.ask.loan === undefined &&
+      this.#stayMsOf(one) > 0
+    const next =
+      control.isPaused || messages?.areWaiting === true ? undefined : this.#locals.values().find(mayFollow)
+    if (next !== undefined) {
+      const start = { ...takeOver(next, control.limits), follows: { lease, step } }
+      if ((await this.#answer(this.#withdraw([next]), [], [start])) === 'started') return
+    }
+    await store.drop(lease, step).catch(onError)
+    // A pass may have missed that `next` is still waiting.
+    if (next !== undefined) void this.passQuietly()
+  }
+
+  #slotsOf(ask: Ask, { isLent, isStored }: Record<'isLent' | 'isStored', boolean>): AsyncDisposable {
+    const { key, loan } = ask
     const ended = isStored ? this.#lead.started(key) : undefined
     return {
       [Symbol.asyncDispose]: async () => {
-        // If this fails, the slot is free at the end of the run.
-        if (isStored) await this.#parts.store.drop(lease, step).catch(this.#parts.onError)
+        if (isStored) await this.#free(ask)
         ended?.()
         if (loan !== undefined && isLent) loan.hasSlot = true
         if (isStored || isLent) this.reconsider(key)

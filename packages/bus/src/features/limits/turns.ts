@@ -13,11 +13,14 @@ import type { SlotForecast } from './lead.ts'
 import { isLate, isWoken, waitersOf, type LocalStep, type Waiter } from './waiters.ts'
 
 /** A step that the limits allow now. */
-export interface Start {
+export interface Start extends Pick<TicketRequest, 'follows'> {
   readonly waiter: Waiter
   readonly start: NonNullable<TicketRequest['start']>
   readonly lent: Lent
 }
+
+/** A step that waits in its run. */
+export type Stay = Waiter & Pick<LocalStep, 'lacksSlotOf'>
 
 export interface TurnTerms {
   readonly group: string
@@ -42,7 +45,7 @@ export interface Turns extends Pick<LeaseBatch, 'limitedBy' | 'hasLimitedTenants
   /** The asking steps that start. */
   readonly starts: readonly Start[]
   /** The asking steps that wait in their runs, because they can start soon. */
-  readonly stays: readonly Waiter[]
+  readonly stays: readonly Stay[]
   /** The steps that are not asking, and have to be woken or resumed. */
   readonly wakes: readonly Waiter[]
   readonly after: TurnTerms['after']
@@ -80,7 +83,7 @@ export function chooseTurns(line: TicketLine, locals: readonly LocalStep[], term
   const inTurn = { respectsReservations: true, earlyMs: terms.earlyMs, leadMs: 0 }
   const withinLead = { ...inTurn, leadMs: terms.leadMs }
   const loans = new Map<Loan, Loan>()
-  const [starts, stays, wakes]: [Start[], Waiter[], Waiter[]] = [[], [], []]
+  const [starts, stays, wakes]: [Start[], Stay[], Waiter[]] = [[], [], []]
   const refusals: { limitedBy?: NonNullable<LeaseBatch['limitedBy']>; hasLimitedTenants?: true } = {}
   const keyWaitsMs = new Map<string, number>()
   let waitMs = Infinity
@@ -108,7 +111,9 @@ export function chooseTurns(line: TicketLine, locals: readonly LocalStep[], term
     const pollMs =
       (obstacles.ofGroup?.isUnwatched ?? false) || obstacles.ofKey?.isUnwatched === true ? slotPollMs : stayMs
     waitMs = Math.min(waitMs, stayMs, waitOf(obstacles) === Infinity ? pollMs : waitOf(obstacles))
-    stays.push(waiter)
+    const { ofGroup, ofKey } = obstacles
+    const lacksOnlySlot = [ofGroup, ofKey].every((one) => one === undefined || one.waitMs === Infinity)
+    stays.push({ ...waiter, ...(lacksOnlySlot && { lacksSlotOf: ofKey === undefined ? 'group' : 'key' }) })
     return true
   }
 
@@ -189,6 +194,16 @@ export function chooseTurns(line: TicketLine, locals: readonly LocalStep[], term
     after: hasRoom ? { ...after, ...line.cutAt } : after,
     waitMs: Math.min(waitMs, ...lapsesMs),
   }
+}
+
+/** The start of a step that takes over the slots of another. It needs no read, because the store checks the limits. */
+export function takeOver(local: LocalStep, limits: ProcessorLimits): Start {
+  const { globalConcurrency: concurrency, rateLimit, tenantLimits } = limits
+  const start = {
+    group: { concurrency, rateLimit, paidTokens: 0 },
+    key: { ...limitOfTenant(tenantLimits, local.ask.key), paidTokens: 0 },
+  }
+  return { waiter: { ...local.ask, sequence: local.ask.lease.sequence, local }, start, lent: nothingLent }
 }
 
 interface Obstacles {

@@ -13,6 +13,8 @@ export interface LocalStep {
   readonly wasResumed?: boolean
   /** Set once it waits in its run. */
   staysSince?: number
+  /** Set while it waits there for nothing but a slot: one of its key, or only one of the group. */
+  lacksSlotOf?: 'key' | 'group' | undefined
 }
 
 export interface Waiter extends Omit<Ticket, 'jobGroup'> {

@@ -283,6 +283,45 @@ export const limitCases: readonly BusCase[] = [
       deepStrictEqual((await leaseAll(inbox, {})).length, 5)
     },
   },
+  {
+    concern,
+    title: 'a request for woken jobs keeps to the plan of each key, and charges it',
+    async run({ storage: { inbox } }) {
+      const jobs = []
+      for (const limitKey of ['paid', 'paid', 'paid', 'paid', 'free', 'free'])
+        jobs.push(await aJob(inbox, { limitKey }))
+      for (const job of jobs) await inbox.limits.take(job, group, [waiting('a')])
+      await inbox.release(jobs, { delayMs: hourMs })
+      const tickets = jobs.map(({ sequence }) => ({ sequence, step: 'a' }))
+      ok(await inbox.limits.wake(group, tickets, { version: (await read(inbox)).version, reserveMs: hourMs }))
+      const overrides = (key: string) => (key === 'paid' ? { rateLimit } : undefined)
+      const tenantLimits = { rateLimit: { ...rateLimit, burst: 1 }, overrides }
+      const { envelopes } = await inbox.lease(
+        aRequest({ woken: tickets.map(({ sequence }) => sequence), tenantLimits }),
+      )
+      deepStrictEqual(envelopes.map(({ message }) => message.limitKey).sort(), [
+        'free',
+        'paid',
+        'paid',
+        'paid',
+      ])
+      deepStrictEqual(await leaseAll(inbox, { tenantLimits }), [])
+    },
+  },
+  {
+    concern,
+    title: 'a step takes over the slots of one that has ended, unless that has lost its lease',
+    async run({ storage: { inbox } }) {
+      const [first, second] = [await aJob(inbox), await aJob(inbox)]
+      const request = starting('a', { concurrency: 1 }, { concurrency: 1 }, 'acme')
+      const follow = (lease: Lease, ended: Lease) =>
+        inbox.limits.take(lease, group, [{ ...request, follows: { lease: ended, step: 'a' } }])
+      await inbox.limits.take(first, group, [request])
+      deepStrictEqual(await follow(second, { ...first, generation: '0' }), [false])
+      deepStrictEqual(await follow(second, first), [true])
+      deepStrictEqual((await read(inbox)).counter.usedSlots, 1)
+    },
+  },
   ...Object.entries({
     slots: { globalConcurrency: 1 },
     'slots of a key': { tenantLimits: { concurrency: 1 } },

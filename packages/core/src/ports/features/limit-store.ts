@@ -90,6 +90,8 @@ export interface Charge extends TenantLimit {
 export interface TicketRequest extends TicketTerms {
   /** Present if the step is to start now. */
   readonly start?: { readonly group: Charge; readonly key: Charge } | undefined
+  /** Only with `start`: a step of the group that has ended. Its ticket is deleted first, so that this step can take its slots. */
+  readonly follows?: { readonly lease: Lease; readonly step: string } | undefined
 }
 
 /** Until when nothing starts in a group, or for one key in it. */

@@ -47,7 +47,8 @@ end $litebus$`
 /**
  * Lists the first rows of the tenants `p_turns` from the places `p_starts`, one of each in turn. A listed row leads to at most
  * one lease, so the list keeps to the limits. The empty tenant stands for the rows without one, which start at `p_front`.
- * `o_visits` has a `TenantVisit` for each tenant whose mutex was free. With `p_suspects`, it lists those that the limits admit.
+ * `o_visits` has a `TenantVisit` for each tenant whose mutex was free. With `p_suspects`, which may also name woken jobs, it
+ * lists those that the limits admit. If only one row is wanted, each may be that one.
  * A waiting suspect keeps its part of the allowance, unless the caller cannot run it and sets `p_passes_suspects`.
  */
 export function tenantFrontFunction(shared: Names, names: AxisNames): string {
@@ -90,7 +91,9 @@ begin
   -- A counter may have been charged since the call began. Against an earlier time, that would refill its bucket.
   v_now := clock_timestamp();
   if p_suspects is not null then
-    o_seqs := array(select p_suspects[u.n] from ${turns} where u.is_locked and ${tenantAllowance(shared, names)} > 0);
+    o_seqs := array(select p_suspects[a.n] from (
+        select u.n, u.tenant, ${tenantAllowance(shared, names)} as allowed from ${turns} where u.is_locked offset 0) a
+      where a.allowed >= case when p_limit = 1 then 1 else cardinality(array_positions(p_turns[:a.n], a.tenant)) end);
     return;
   end if;
   with a as materialized (

@@ -119,12 +119,16 @@ begin
   for no key update;
   if not found then return null; end if;
   for r in select * from jsonb_to_recordset(p_requests)
-    u(step text, key text, cost double precision, "position" integer, of_group jsonb, of_key jsonb)
+    u(step text, key text, cost double precision, "position" integer, of_group jsonb, of_key jsonb, follows jsonb)
   loop
     v_starts := r.of_group is not null;
     if v_starts then
       perform pg_advisory_xact_lock(${limitLock(inbox, 'p_group')});
       if r.key <> '' then perform pg_advisory_xact_lock(${tenantLock(inbox, 'r.key')}); end if;
+      if r.follows is not null then
+        delete from ${ticket} k where k.seq = (r.follows ->> 0)::bigint and k.step = r.follows ->> 2
+          and (k.generation = (r.follows ->> 1)::bigint) is true;
+      end if;
       v_now := clock_timestamp();
       select * into v_group from (${judge('r.of_group')}) j;
       select * into v_key from (${judge('r.of_key', 'r.key')}) j;
