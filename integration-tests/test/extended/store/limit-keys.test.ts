@@ -1,14 +1,16 @@
 /* What the buckets and holds of keys cost, and how MySQL shares them with release 3.0. */
 import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { expect, it, jest } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { silentLogger as logger, type InboxStore } from '@litebus/core'
+import type { LeasedEnvelope } from '@litebus/core/adapter'
 import { uuidV7 } from '@litebus/core/internal'
 import type { mysqlStorage } from '@litebus/storage-mysql'
 import { checkOutForThisProcess, releases } from '../../../support/compatibility/release-checkout.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until } from '../../../support/services/index.ts'
 import { testDatabase } from '../../../support/storages/test-database.ts'
+import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 const hourMs = 3_600_000
 const quota = 10
@@ -17,10 +19,18 @@ const request = {
   tenantLimits: { rateLimit: { max: quota, perMs: 1000 * hourMs, burst: quota } },
 }
 
+const messageOf = (limitKey: string) => ({
+  id: uuidV7(),
+  idIsNew: true,
+  contractName: 'mail',
+  contractVersion: 1,
+  body: Buffer.from('1'),
+  limitKey,
+})
+
 /** Stores a message for each key, and handles up to `limit` of all that wait. */
 async function serve(inbox: InboxStore, keys: readonly string[], limit = request.limit): Promise<number> {
-  const message = { idIsNew: true, contractName: 'mail', contractVersion: 1, body: Buffer.from('1') }
-  if (keys.length > 0) await inbox.append(keys.map((limitKey) => ({ ...message, id: uuidV7(), limitKey })))
+  if (keys.length > 0) await inbox.append(keys.map(messageOf))
   let served = 0
   for (let more = true; more && served < limit;) {
     const batch = await inbox.lease({ ...request, limit: limit - served })
@@ -32,6 +42,60 @@ async function serve(inbox: InboxStore, keys: readonly string[], limit = request
 }
 const times = (count: number, key: string): string[] => Array.from({ length: count }, () => key)
 
+async function bytesOf(work: () => Promise<unknown>): Promise<number> {
+  using sent = jest.spyOn(Socket.prototype, 'write')
+  using received = jest.spyOn(Socket.prototype, 'push')
+  await work()
+  return [...sent.mock.calls, ...received.mock.calls].reduce((sum, [bytes]) => sum + String(bytes).length, 0)
+}
+
+/** Leaves each of these keys with a message that waits for the end of a hold. */
+async function leaveWaiting(inbox: InboxStore, keys: readonly string[]): Promise<void> {
+  for (const key of keys) await inbox.limits.hold('default', key, hourMs)
+  expect(await serve(inbox, keys, 8)).toBe(0)
+}
+const named = (count: number, name: string): string[] =>
+  Array.from({ length: count }, (_, n) => `${name} ${String(n)}`)
+
+describe.each(storageKinds.filter((kind) => kind !== 'memory'))(
+  'beside keys with waiting messages on %s',
+  (kind) => {
+    it('a message of a free key costs the same traffic, whether 100 or 1,100 wait', async () => {
+      await using database = await testDatabase(kind)
+      const { inbox } = database.openTables()
+      const bytesBeside = async (keys: readonly string[]): Promise<number> => {
+        await leaveWaiting(inbox, keys)
+        // The least leaves out what the store reads once a second.
+        let least = Infinity
+        for (let n = 0; n < 5; n++)
+          least = Math.min(
+            least,
+            await bytesOf(async () => {
+              expect(await serve(inbox, [uuidV7()], 8)).toBe(1)
+            }),
+          )
+        return least
+      }
+      const few = await bytesBeside(named(100, 'early'))
+      expect(await bytesBeside(named(1000, 'late'))).toBeLessThan(1.5 * few)
+    })
+
+    it('free keys take turns, and a released message returns', async () => {
+      await using database = await testDatabase(kind)
+      const { inbox } = database.openTables()
+      await leaveWaiting(inbox, named(100, 'held'))
+      const free = named(20, 'free')
+      await inbox.append(free.flatMap((key) => times(3, key)).map(messageOf))
+      const leased: LeasedEnvelope[] = []
+      await until(async () => leased.push(...(await inbox.lease({ ...request, limit: 2 })).envelopes) === 60)
+      expect(new Set(leased.slice(0, 30).map(({ message }) => message.limitKey))).toEqual(new Set(free))
+      expect(await serve(inbox, named(20, 'held'), 8)).toBe(0)
+      await inbox.release(leased.slice(0, 1).map(({ lease }) => lease))
+      expect(await serve(inbox, [], 8)).toBe(1)
+    })
+  },
+)
+
 await describeWithServices('the buckets and holds of keys on MariaDB', ['mariadb'], () => {
   it('cost a message the same traffic beside 100 and 2,100 other keys', async () => {
     await using database = await testDatabase('MariaDB')
@@ -41,13 +105,9 @@ await describeWithServices('the buckets and holds of keys on MariaDB', ['mariadb
     const bytesAfter = async (counts: readonly number[]): Promise<number> => {
       for (const count of counts) expect(await serve(inbox, newKeys(count))).toBe(count)
       for (const key of newKeys(counts.length * 50)) await inbox.limits.hold('default', key, hourMs)
-      using sent = jest.spyOn(Socket.prototype, 'write')
-      using received = jest.spyOn(Socket.prototype, 'push')
-      for (const key of newKeys(5)) await serve(inbox, [key])
-      return [...sent.mock.calls, ...received.mock.calls].reduce(
-        (sum, [bytes]) => sum + String(bytes).length,
-        0,
-      )
+      return bytesOf(async () => {
+        for (const key of newKeys(5)) await serve(inbox, [key])
+      })
     }
     const few = await bytesAfter([100])
     expect(await bytesAfter([500, 500, 500, 500])).toBeLessThan(1.5 * few)

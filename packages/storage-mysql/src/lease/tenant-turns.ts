@@ -4,19 +4,20 @@
  * While a look shows all due rows, it is enough to sort those. In a backlog, one tenant can fill the whole front of the
  * line. The store then walks along the index `tenant`: it reads a few rows after the tenant that had the last turn, and
  * skips to the next tenant, however many rows the last one has. Tenants that a walk has found at their limits are skipped
- * altogether, until their counters show that they can go on.
+ * altogether, until their counters show that they can go on. If there are many of them, `rotation.ts` replaces the walk.
  * Each `limitKey` of a tenant counts as a tenant of its own here; see `tenant-column.ts`.
  */
 import type { Priority } from '@litebus/core'
 import type { LeaseRequest } from '@litebus/core/adapter'
-import { defaultGroup, WaitingKeys } from '@litebus/core/internal'
+import { claimantOf, defaultGroup, WaitingKeys } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
-import { isAmong, literal, now } from '../sql/literals.ts'
+import { inChunks, isAmong, literal, now } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'
 import { limitKeyIn } from '../sql/tenant-column.ts'
 import { Counters } from './group-limits.ts'
 import { candidateOf, filterOf, type Candidate, type Sight } from './look.ts'
+import { Rotation } from './rotation.ts'
 
 /** A sight whose candidates are in the order of their turns. */
 export interface FairSight extends Sight {
@@ -28,15 +29,30 @@ export interface FairSight extends Sight {
 
 /** The statements that one walk may take. Each reaches at least one tenant. */
 const maxSteps = 16
-/** How many of the skipped tenants one call examines again. */
+/** The most tenants that a walk names in order to skip them. */
+const maxSkipped = 64
+/** How many tenants whose wait may be over one call examines again. */
 const maxRechecks = 256
+
+/** What is known about the limits of the turns in one group. */
+interface Standings {
+  readonly limited: WaitingKeys
+  /** By filter and line. Empty unless more than `maxSkipped` turns are limited. */
+  readonly rotations: Map<string, Rotation>
+}
+
+/** The due rows that a call has read of one line. */
+interface Reading {
+  readonly rows: readonly Candidate[]
+  readonly hasMore: boolean
+  readonly reachesFurther?: boolean
+}
 
 export class TenantTurns {
   readonly #context: Context
   /** The tenant that had the last turn, by group and line. */
   readonly #last = new Map<string, string>()
-  /** The turns that walks skip, by group. */
-  readonly #limited = new Map<string, WaitingKeys>()
+  readonly #standings = new Map<string, Standings>()
 
   constructor(context: Context) {
     this.#context = context
@@ -56,29 +72,54 @@ export class TenantTurns {
       return { line, front, isCut: front.filter((one) => one.line === line).length >= count }
     })
     // A request without these limits, as for the messages that have no handler, skips nobody.
-    const limited =
+    const standings =
       request.tenantLimits === undefined
-        ? new WaitingKeys()
-        : this.#limited.getOrInsertComputed(group, () => new WaitingKeys())
+        ? noStandings()
+        : this.#standings.getOrInsertComputed(group, noStandings)
+    const { limited, rotations } = standings
     // A look that shows all due rows also shows who waits.
     if (!lines.some(({ isCut }) => isCut)) limited.clear()
-    const doubtful = [...limited.next(maxRechecks, performance.now()), ...limited.keys().take(maxRechecks)]
-    const waitsMs = await this.#examine(
-      request,
-      [...doubtful.slice(0, maxRechecks), ...turnsOf(sight.front)],
-      limited,
-    )
+    const doubtful = [
+      ...limited.next(maxRechecks, performance.now()),
+      ...(limited.size > maxSkipped ? [] : limited.keys()),
+    ]
+    const examined = new Set<string>()
+    /** Returns the turns that this call had not examined yet. */
+    const examine = async (turns: readonly string[]): Promise<readonly string[]> => {
+      const unseen = [...new Set(turns).difference(examined)]
+      for (const turn of unseen) examined.add(turn)
+      for (const some of inChunks(unseen)) await this.#examine(request, some, standings)
+      return unseen
+    }
+    await examine([...doubtful, ...turnsOf(sight.front)])
+    if (limited.size <= maxSkipped) rotations.clear()
+    const readLine = async (line: number): Promise<Reading> => {
+      if (limited.size <= maxSkipped) return this.#walk(request, line, limited, count)
+      const rotation = rotations.getOrInsertComputed(
+        rotationKeyOf(request, line),
+        () => new Rotation(this.#context, line),
+      )
+      const { arrived, reached, leased } = await rotation.discover(request)
+      const due = [...arrived.filter((turn) => !limited.has(turn)), ...reached]
+      // The turns join before the read that may fail, because they are discovered only once.
+      for (const turn of due) if (!limited.has(turn)) rotation.add(turn)
+      for (const turn of leased) if (!limited.has(turn)) rotation.add(turn, false)
+      await examine(due)
+      return rotation.visit(request, count, leased)
+    }
     // Lost rows go first, so that other rows of its tenant do not take every token from a suspect.
     const candidates = sight.front.filter(({ line }) => line === Line.lost)
     let [hasMore, reachesFurther] = [false, false]
     for (const { line, front, isCut } of lines) {
-      const walk = isCut ? await this.#walk(request, line, limited, count) : { rows: [], hasMore: false }
-      const unseen = turnsOf(walk.rows).filter((turn) => !waitsMs.has(turn))
-      for (const [turn, waitMs] of await this.#examine(request, unseen, limited)) waitsMs.set(turn, waitMs)
+      const rotationKey = rotationKeyOf(request, line)
+      if (!isCut) rotations.delete(rotationKey)
+      for (const turn of turnsOf(front)) if (!limited.has(turn)) rotations.get(rotationKey)?.add(turn)
+      const walk: Reading = isCut ? await readLine(line) : { rows: [], hasMore: false }
+      const unseen = await examine(turnsOf(walk.rows))
       const blocked = front.filter((one) => one.line !== line)
       candidates.push(...this.#interleave(request, line, isCut ? [...walk.rows, ...blocked] : front))
       hasMore ||= walk.hasMore
-      reachesFurther ||= walk.hasMore && unseen.some((turn) => limited.has(turn))
+      reachesFurther ||= walk.reachesFurther ?? (walk.hasMore && unseen.some((turn) => limited.has(turn)))
     }
     return {
       ...sight,
@@ -89,21 +130,24 @@ export class TenantTurns {
     }
   }
 
-  /** Reads the counters of these turns, notes in `limited` which of them have to wait, and returns for how long. */
+  /** Reads the counters of these turns, and records which of them have to wait. */
   async #examine(
     request: LeaseRequest,
     turns: readonly string[],
-    limited: WaitingKeys,
-  ): Promise<Map<string, number>> {
-    if (request.tenantLimits === undefined || turns.length === 0) return new Map()
+    { limited, rotations }: Standings,
+  ): Promise<void> {
+    if (request.tenantLimits === undefined) return
     const read = readerOf(this.#context, `lease from the ${this.#context.axis}`)
     const counters = await Counters.read(this.#context, read, request, turns.map(limitKeyIn))
-    const waitsMs = new Map(turns.map((turn) => [turn, counters.waitMs(limitKeyIn(turn))]))
     const at = performance.now()
-    for (const [turn, waitMs] of waitsMs)
+    for (const turn of turns) {
+      const waitMs = counters.waitMs(limitKeyIn(turn))
+      for (const rotation of rotations.values())
+        if (waitMs > 0) rotation.delete(turn)
+        else if (limited.has(turn)) rotation.add(turn)
       if (waitMs > 0) limited.set(turn, at + waitMs)
       else limited.delete(turn)
-    return waitsMs
+    }
   }
 
   /** Records whose turn it has been. */
@@ -111,10 +155,14 @@ export class TenantTurns {
     request: LeaseRequest,
     leased: readonly { readonly priority: number; readonly turn: string }[],
   ): void {
-    for (const { priority, turn } of leased) this.#last.set(keyOf(request, priority), turn)
+    const { rotations = [] } = this.#standings.get(request.group ?? defaultGroup) ?? {}
+    for (const { priority, turn } of leased) {
+      this.#last.set(keyOf(request, priority), turn)
+      for (const rotation of rotations.values()) rotation.served(turn)
+    }
   }
 
-  async #walk(request: LeaseRequest, line: number, limited: WaitingKeys, count: number) {
+  async #walk(request: LeaseRequest, line: number, limited: WaitingKeys, count: number): Promise<Reading> {
     const { t, axis } = this.#context
     const read = readerOf(this.#context, `lease from the ${axis}`)
     const start = this.#last.get(keyOf(request, line)) ?? ''
@@ -164,6 +212,15 @@ export class TenantTurns {
       .sort((a, b) => a.turn - b.turn || a.hasHadTurn - b.hasHadTurn || a.bytes.compare(b.bytes))
       .map(({ candidate }) => candidate)
   }
+}
+
+function noStandings(): Standings {
+  return { limited: new WaitingKeys(), rotations: new Map() }
+}
+
+/** A rotation drops the turns that have no row for its request, so requests with other filters cannot share it. */
+function rotationKeyOf(request: LeaseRequest, line: number): string {
+  return JSON.stringify([claimantOf('', { ...request, owner: '' }), request.paused, line])
 }
 
 function keyOf({ group = defaultGroup }: LeaseRequest, line: number): string {
