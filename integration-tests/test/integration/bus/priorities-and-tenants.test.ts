@@ -112,6 +112,17 @@ it('explains the backlog of a limited tenant, which is no stall, and starts othe
   })
 })
 
+it('explains the wait for the plan of a tenant', async () => {
+  const overrides = () => new Promise<never>(() => undefined)
+  await using service = await inMemory({ worker: { tenantLimits: { ...hourly, overrides } } })
+  const { bus, clock, operations } = service
+  for (const text of 'ab') await bus.send(job, text, { tenantId: 'busy' })
+  await clock.advance(minute)
+  expect((await operations.messages()).items).toMatchObject([
+    { reason: { detail: 'tenantLimited', text: expect.stringContaining('until the lookup of that plan') } },
+  ])
+})
+
 it('names an invalid priority or limit', async () => {
   const storage = memoryStorage()
   const options = {

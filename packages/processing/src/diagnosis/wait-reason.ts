@@ -288,7 +288,9 @@ function readyReason(
   const [ofTenant] = processors.flatMap(({ waitsFor, limits }) => {
     if (waitsFor !== 'tenantLimits' || limitKeyOf(message) === '') return []
     const limit = limitOfTenant(limits.tenantLimits, limitKeyOf(message))
-    return limits.hasPlans === true ? 'that of its plan' : limit ? describeTenantLimits(limit).join(', ') : []
+    if (limits.hasPlans === true)
+      return 'that of its plan, or the common one until the lookup of that plan has succeeded'
+    return limit ? describeTenantLimits(limit).join(', ') : []
   })
   // Never a stall: tokens come by themselves, and a handler that hangs in a slot is reported as running.
   if (ofTenant !== undefined)
