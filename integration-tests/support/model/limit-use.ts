@@ -198,14 +198,6 @@ export const limitUses: readonly (readonly [string, LimitUse])[] = [
     'the rate of a key on a slow store, beside 10,000 others',
     { limit: perSecond(10), stepMs: 20, lagMs: 20, waitingKeys: 10_000 },
   ],
-  [
-    'a rate beside a backlog of their tenant, which has a plan',
-    { limit: perSecond(10), stepMs: 20, others: backlog, ofTenant: { concurrency: 100 } },
-  ],
-  [
-    'a concurrency for steps that last 20 calls of the store',
-    { limit: { concurrency: 2 }, stepMs: 400, lagMs: 20 },
-  ],
 ]
 
 /** Further ones, which need nothing else from a storage. */
@@ -220,6 +212,15 @@ export const furtherLimitUses: typeof limitUses = [
     { limit: { concurrency: 3 }, stepMs: 400, others: backlog, instances: 3 },
   ],
   ['a concurrency on a slow store', { limit: { concurrency: 2 }, stepMs: 1500, lagMs: 20 }],
+  [
+    'a rate beside a backlog of their tenant, which has a plan',
+    { limit: perSecond(10), stepMs: 20, others: backlog, ofTenant: { concurrency: 100 } },
+  ],
+  [
+    'a concurrency for steps that last 20 calls of the store',
+    { limit: { concurrency: 2 }, stepMs: 400, lagMs: 20 },
+  ],
+  ['a larger concurrency for such steps', { limit: { concurrency: 5 }, stepMs: 400, lagMs: 20 }],
   [
     'a rate beside a backlog that keeps their tenant at its limit',
     { limit: perSecond(10), stepMs: 20, others: backlog, ofTenant: { concurrency: 6 } },

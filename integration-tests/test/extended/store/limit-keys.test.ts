@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it, jest } from '@jest/globals'
 import { silentLogger as logger, type InboxStore } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import { uuidV7 } from '@litebus/core/internal'
+import { unknownPlan, uuidV7 } from '@litebus/core/internal'
 import type { mysqlStorage } from '@litebus/storage-mysql'
 import { checkOutForThisProcess, releases } from '../../../support/compatibility/release-checkout.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
@@ -137,6 +137,14 @@ await describeWithServices('the buckets and holds of keys on MariaDB', ['mariadb
         logger,
       })
       expect(await serve(old.inbox, [...times(3, 'shared'), ...times(4, 'early')])).toBe(7)
+      expect(await serve(old.inbox, times(2, 'planless'))).toBe(2)
+      await inbox.append(times(quota, 'planless').map(messageOf))
+      const common = {
+        rateLimit: { ...request.tenantLimits.rateLimit, burst: 3 },
+        overrides: () => unknownPlan,
+      }
+      expect((await inbox.lease({ ...request, tenantLimits: common })).envelopes).toHaveLength(3)
+      expect(await serve(old.inbox, [])).toBe(quota - 2 - 3)
       await old.inbox.limits.hold('default', 'held by old', hourMs)
       expect(await serve(inbox, [...times(3, 'shared'), 'held by old'])).toBe(3)
       await inbox.limits.hold('default', 'held by new', hourMs)

@@ -284,8 +284,9 @@ export function limitedBatch(
 /** What a function in `overrides` gives the stores while the limits of a tenant are being looked up. Nothing starts under it. */
 export const pendingPlan: TenantLimit = Object.freeze({ concurrency: 0 })
 
-/** The limits of one key. They are provisional if they are the common ones, and stand in for a plan that could not be looked up. */
+/** The limits of one key. */
 export interface KeyLimit extends TenantLimit {
+  /** Whether they are the common ones, and stand in for a plan that could not be looked up. */
   readonly isProvisional?: boolean
 }
 
