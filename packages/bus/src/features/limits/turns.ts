@@ -20,7 +20,7 @@ export interface Start extends Pick<TicketRequest, 'follows'> {
 }
 
 /** A step that waits in its run. */
-export type Stay = Waiter & Pick<LocalStep, 'lacksSlotOf'>
+type Stay = Waiter & Pick<LocalStep, 'lacksSlotOf'>
 
 export interface TurnTerms {
   readonly group: string
