@@ -83,6 +83,9 @@ async function take(
   if (hasStarts) await lockCell(own.run, t, cell)
   const job = await unit.lockLeased(lease)
   if (job?.state !== State.leased) return undefined
+  for (const { lease: ended, step } of requests.flatMap(({ follows }) => follows ?? []))
+    own.defer(`DELETE FROM ${t.ticket}
+      WHERE ${isTicket(Number(ended.sequence), step)} AND generation = ${literal(Number(ended.generation))}`)
   const usage = hasStarts
     ? await readUsage(context, unit.read, group, { keys: requests.map(({ key }) => key) })
     : undefined
@@ -98,8 +101,8 @@ async function take(
     const hasKeySlot = starts && start.key.concurrency !== undefined
     const doc: TicketDocument = { step, cost, priority, hasGroupSlot, hasKeySlot }
     if (starts) {
-      takeTokens(usage, null, start.group.rateLimit, unpaidTokens(cost, start.group))
-      takeTokens(usage, key, start.key.rateLimit, unpaidTokens(cost, start.key))
+      takeTokens(usage, null, start.group, unpaidTokens(cost, start.group))
+      takeTokens(usage, key, start.key, unpaidTokens(cost, start.key))
       addRunning(usage, { ...doc, key })
     }
     const values = [
