@@ -14,8 +14,14 @@ export function createReportApp(bus: MessageBus<PostgresTransaction>): FastifyIn
   )
   app.post('/reports', () => bus.send(report, undefined, { tenantId }))
   app.get('/reports', () => bus.listJobs(report, { tenantId, limit: 10 }))
-  app.get<{ Params: { id: string } }>('/reports/:id/events', ({ params, raw }, reply) =>
-    serveJobEvents(bus.jobOf(report, { id: params.id, tenantId }), raw, reply.hijack().raw),
-  )
+  app.get<{ Params: { id: string } }>('/reports/:id/events', ({ params, headers }, reply) => {
+    // Fastify sends a returned `Response` itself, so the headers of plugins such as @fastify/cors stay.
+    const request = new Request('http://localhost', {
+      headers: { 'last-event-id': String(headers['last-event-id'] ?? '') },
+    })
+    // An idle connection would delay the stop of the server.
+    reply.header('connection', 'close')
+    return serveJobEvents(bus.jobOf(report, { id: params.id, tenantId }), request)
+  })
   return app
 }

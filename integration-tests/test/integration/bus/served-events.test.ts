@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import http2 from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, serveJobEvents, type Job, type JobEvent } from '@litebus/bus'
@@ -35,7 +36,7 @@ const servers = {
 }
 
 const eventsIn = (text: string) =>
-  [...text.matchAll(/^id: (\d+)\ndata: (.*)\n\n/gmu)].map(([, , data = '']) => JSON.parse(data) as unknown)
+  [...text.matchAll(/^id: (\S+)\ndata: (.*)\n\n/gmu)].map(([, , data = '']) => JSON.parse(data) as unknown)
 
 async function readUntil(response: Response, word: string) {
   const reader = (response.body as ReadableStream<Uint8Array>).getReader()
@@ -88,6 +89,14 @@ describe.each(Object.entries(servers))('the events of a job through %s', (_, ser
       { id: '2', type: 'output', step: '', values: ['second'] },
       { id: '2', type: 'status', status: { state: 'succeeded', result: '9223372036854775808' } },
     ])
+  })
+
+  it('stop a client that reconnects after the last status', async () => {
+    await using service = await open()
+    service.finish()
+    const ids = [...(await (await service.server.get()).text()).matchAll(/^id: (.*)$/gmu)]
+    const again = await service.server.get({ headers: { 'last-event-id': ids.at(-1)?.[1] ?? '' } })
+    expect([again.status, await again.text()]).toEqual([204, ''])
   })
 
   it('are refused for a Last-Event-ID that is no id', async () => {
@@ -154,3 +163,34 @@ it('a job with an invalid result is served without a result', async () => {
     status: { state: 'succeeded', hasInvalidResult: true },
   })
 })
+
+it.each(['before the call', 'after the first event', 'with a failed read'])(
+  'a call on HTTP/2 ends %s',
+  async (when) => {
+    await using bus = createBus({ storage: memoryStorage(), sends: [write], logger: silentLogger })
+    const job = bus.jobOf(write, (await bus.send(write, null)).id)
+    const failing = {
+      watch: () => ({
+        [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('unreadable')) }),
+      }),
+    }
+    const [begun, served] = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()]
+    await using server = http2.createServer((request, response) => {
+      const closed = when === 'before the call' ? once(response, 'close') : Promise.resolve()
+      begun.resolve(undefined)
+      served.resolve(
+        closed
+          .then(() => serveJobEvents(when === 'with a failed read' ? failing : job, request, response))
+          .catch(String),
+      )
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const client = http2.connect(`http://127.0.0.1:${String((server.address() as AddressInfo).port)}`)
+    const stream = client.request().on('error', () => undefined)
+    await (when === 'after the first event' ? once(stream, 'data') : begun.promise)
+    if (when !== 'with a failed read') stream.close(http2.constants.NGHTTP2_CANCEL)
+    const end = await served.promise
+    client.destroy()
+    expect(end).toBe(when === 'with a failed read' ? 'Error: unreadable' : undefined)
+  },
+)
