@@ -65,6 +65,7 @@ export function hopCopy(message: InboundMessage, messageId: string, hop: Hop): O
   headers[hopHeaders.failureCategory] = hop.failure.category
   headers[hopHeaders.failureCode] = hop.failure.code
   headers[hopHeaders.originDestination] = message.destination
+  keepRoutingKey(headers, message, message.destination)
   headers[hopHeaders.retryAttempt] = String(hop.attempt)
   headers[hopHeaders.firstFailureAt] = hop.firstFailureAt.toISOString()
   headers[hopHeaders.lastFailureAt] = hop.lastFailureAt.toISOString()
@@ -125,6 +126,7 @@ export function redriveCopy(
   const firstFailureAt = readLenientText(message.headers, hopHeaders.firstFailureAt)
   if (firstFailureAt !== undefined) headers[hopHeaders.firstFailureAt] = firstFailureAt
   headers[hopHeaders.redriveId] = redriveId
+  keepRoutingKey(headers, message, destination)
   return {
     destination,
     messageId,
@@ -141,6 +143,16 @@ export function redriveCopy(
     ...(brokerProperties === undefined ? {} : { brokerProperties }),
     ...(typed.length === 0 ? {} : { typedHeaders: Object.fromEntries(typed) }),
   }
+}
+
+/** A copy returns to its source under the name of that queue, so any other routing key needs a header. */
+function keepRoutingKey(
+  headers: Record<string, string>,
+  { routingKey, destination }: InboundMessage,
+  source: string,
+): void {
+  if (routingKey !== undefined && routingKey !== source && routingKey !== destination)
+    headers[hopHeaders.routingKey] = routingKey
 }
 
 /**

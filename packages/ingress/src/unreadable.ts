@@ -37,7 +37,9 @@ const sourceHeader = 'received-from'
 
 /** What the broker said about a delivery, apart from its headers. */
 interface DeliveryProperties
-  extends Omit<Received, 'message'>, Pick<InboundMessage, 'messageId' | 'orderingKey' | 'contentType'> {
+  extends
+    Omit<Received, 'message'>,
+    Pick<InboundMessage, 'messageId' | 'orderingKey' | 'contentType' | 'routingKey'> {
   /** Hash of the tenant header, to detect that the stored header is not the one received. */
   readonly tenant?: string
 }
@@ -56,6 +58,7 @@ export async function unreadableItem(
     messageId: storableId(message.messageId),
     orderingKey: storableId(message.orderingKey),
     contentType: storableId(message.contentType),
+    routingKey: message.routingKey === '' ? '' : storableId(message.routingKey),
     tenant: tenantDigest(message),
   })
   const entries = Object.entries(message.headers)

@@ -1,5 +1,5 @@
 import type { Headers } from '@litebus/core'
-import type { DeliveryFacts } from '@litebus/core/adapter'
+import { hopHeaders, readLenientText, type DeliveryFacts } from '@litebus/core/adapter'
 import { readCarriedProperties } from './carried-properties.ts'
 import type { AmqpDriverMessage } from './driver.ts'
 import { readHeaders, readTimestamp } from './headers.ts'
@@ -27,6 +27,7 @@ export function readDelivery(
     ...(deliveryCount === undefined ? {} : { deliveryCount }),
     message: {
       destination: source,
+      routingKey: firstRoutingKey(fields, headers),
       body: message.content,
       headers,
       ...(inexactHeaders.length === 0 ? {} : { inexactHeaders }),
@@ -36,6 +37,21 @@ export function readDelivery(
       ...(brokerProperties === undefined ? {} : { brokerProperties }),
     },
   }
+}
+
+/**
+ * A copy names the key of its original in a header, and the broker lists the earlier routes of a dead letter in `x-death`, newest
+ * first. An application may pass such headers on to a new message, so they count only on the paths of copies and dead letters.
+ */
+function firstRoutingKey({ exchange, routingKey }: AmqpDriverMessage['fields'], headers: Headers): string {
+  const deaths = headers['x-death']
+  const wasMoved = Array.isArray(deaths) || readLenientText(headers, hopHeaders.deadLetter) === 'true'
+  if (exchange !== '' && !wasMoved) return routingKey
+  const copied = headers[hopHeaders.routingKey]
+  if (typeof copied === 'string') return copied
+  const first = Object(Array.isArray(deaths) ? deaths.at(-1) : undefined) as Headers
+  const keys = first['routing-keys']
+  return first['exchange'] !== '' && Array.isArray(keys) && typeof keys[0] === 'string' ? keys[0] : routingKey
 }
 
 /**

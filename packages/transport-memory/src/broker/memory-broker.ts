@@ -167,6 +167,7 @@ export function memoryBroker(given: MemoryBrokerOptions = {}): MemoryBroker {
               headers: { ...message.headers },
               contentType: message.contentType ?? defaultContentType,
               timestamp: new Date(clock.now()),
+              ...(message.routingKey === undefined ? {} : { routingKey: message.routingKey }),
               ...(message.orderingKey === undefined ? {} : { orderingKey: message.orderingKey }),
             },
           },

@@ -52,6 +52,8 @@ export interface OutboundMessage {
 export interface InboundMessage {
   /** Queue, topic or subscription that it came from, as the subscription named it. */
   readonly destination: string
+  /** On RabbitMQ: the routing key with which it was first published. A retry or a redrive does not change it. */
+  readonly routingKey?: string
   /** Id that the publisher gave, where the broker carries one. */
   readonly messageId?: string
   /** Body bytes, unchanged. */

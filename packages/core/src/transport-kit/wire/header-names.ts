@@ -56,6 +56,8 @@ export const hopHeaders: {
   readonly failureCode: 'msg.failure-code'
   /** Where the message was consumed. */
   readonly originDestination: 'msg.origin-destination'
+  /** The routing key of the original, if that is not the name of its queue. */
+  readonly routingKey: 'msg.routing-key'
   /** Number of retries so far that republished the message. */
   readonly retryAttempt: 'msg.retry-attempt'
   /** First failure, ISO 8601. */
@@ -70,6 +72,7 @@ export const hopHeaders: {
   failureCategory: 'msg.failure-category',
   failureCode: 'msg.failure-code',
   originDestination: 'msg.origin-destination',
+  routingKey: 'msg.routing-key',
   retryAttempt: 'msg.retry-attempt',
   firstFailureAt: 'msg.first-failure-at',
   lastFailureAt: 'msg.last-failure-at',
