@@ -9,11 +9,15 @@ import type {
   SendOptions,
   SendReceipt,
   Timers,
+  Job,
+  JobKey,
+  TenantJobId,
+  KeyValue,
+  WithKeyValues,
 } from '@litebus/core'
 import type { TopologyResource } from '@litebus/core/adapter'
 import type { Host, ShutdownReport } from '@litebus/host'
 import type { BusStorage } from './plan/bus-options.ts'
-import type { Job, JobKey, TenantJobId } from './features/jobs/job.ts'
 import type { JobPage, ListJobsOptions } from './features/jobs/list-jobs.ts'
 import type { TransactionOptions } from './plan/transactions.ts'
 import type { Backlog } from './lifecycle/backlog.ts'
@@ -50,13 +54,13 @@ export interface LiteBus<TTransaction> extends Host, Timers<TTransaction> {
   send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
-    options?: SendOptions<TTransaction>,
+    options?: WithKeyValues<SendOptions<TTransaction>>,
   ): Promise<SendReceipt>
   /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
-    options?: SendOptions<TTransaction>,
+    options?: WithKeyValues<SendOptions<TTransaction>>,
   ): Promise<SendReceipt>
   /**
    * Runs `work` in a transaction, and commits unless `work` throws. The messages and timers that `work` writes join the
@@ -113,17 +117,15 @@ export interface MessageBus<TTransaction = any>
    */
   readonly jobOf: <TResult>(
     contract: JobContract<unknown, TResult, unknown, never>,
-    id: string | JobKey | TenantJobId,
+    id: string | WithKeyValues<JobKey> | TenantJobId,
   ) => Job<TResult>
   /**
-   * Lists the jobs of one contract and tenant, newest first. A job that waits as a timer is not listed.
+   * Lists the jobs of one contract and tenant, newest first. A job that waits as a timer is not listed. With `key`, the
+   * contract may also be an event or command that a workflow handles.
    *
    * @throws ArgumentError if `tenantId` is not a text, or as `jobOf` does.
    */
-  readonly listJobs: <T>(
-    contract: JobContract<T, unknown, unknown, never>,
-    options: ListJobsOptions,
-  ) => Promise<JobPage<T>>
+  readonly listJobs: <T>(contract: MessageContract<T>, options: ListJobsOptions) => Promise<JobPage<T>>
   /**
    * Reads an instance of one of this service's sagas. Returns undefined before the saga instance has started,
    * and after its state has been deleted.
@@ -133,7 +135,7 @@ export interface MessageBus<TTransaction = any>
    */
   readonly readSaga: <TState>(
     saga: { readonly state: MessageContract<TState> },
-    key: string,
+    key: KeyValue,
     options?: { readonly tenantId?: string | undefined },
   ) => Promise<SagaInstance<TState> | undefined>
 }

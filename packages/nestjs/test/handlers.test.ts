@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { scheduleRecurring, type WorkflowContext } from '@litebus/bus'
+import { byKey, scheduleRecurring, type WorkflowContext } from '@litebus/bus'
 import { reject, retry, type BatchItem } from '@litebus/core'
 import { Controller, Inject, Injectable, Scope } from '@nestjs/common'
 import { REQUEST } from '@nestjs/core'
@@ -146,6 +146,26 @@ it('keeps to the maxAttempts and finalErrors of a method and of its group during
   for (const contract of [placed, invoiced]) await app.bus.deliver(contract, { id: 'a' })
   await app.bus.advance(3_600_000)
   expect(runs.sort()).toEqual(['final handler', 'final step', 'handler', 'handler', 'step', 'step'])
+})
+
+it('lets an event cancel a workflow by its key', async () => {
+  const reminded: string[] = []
+  class Reminders {
+    @OnWorkflow(placed, {
+      onCancel: 'stop',
+      keys: ({ id }) => id,
+      cancelOn: [byKey(invoiced, ({ id }) => id)],
+    })
+    async remind({ id }: Order, { sleep, step }: WorkflowContext) {
+      await sleep('a minute', 60_000)
+      await step('remind', () => void reminded.push(id))
+    }
+  }
+  await using app = await startWithTestBus({ providers: [Reminders] })
+  for (const id of ['a', 'b']) await app.bus.deliver(placed, { id })
+  await app.bus.deliver(invoiced, { id: 'a' })
+  await app.bus.advance(120_000)
+  expect(reminded).toEqual(['b'])
 })
 
 describe('the injected bus in a handler', () => {

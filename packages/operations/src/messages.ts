@@ -4,6 +4,7 @@ import {
   isUuid,
   cancelledByOperator,
   isAbortedStep,
+  jobKeyName,
   keyOfGroupCopy,
   streamTopic,
 } from '@litebus/core/internal'
@@ -44,6 +45,7 @@ export async function findMessages(
   const lineages = request.by === undefined ? await readLineages(context) : []
   const search = async (wanted: string): Promise<FoundMessages> => {
     const idempotencyKeys = lineages.map((lineage) => keyOfGroupCopy(wanted, lineage))
+    const keyName = request.by === undefined ? jobKeyName(wanted) : undefined
     const timerIds = (request.by === undefined ? await store.work.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
       const rows: MessageSummary[] = []
@@ -61,7 +63,7 @@ export async function findMessages(
         .slice(0, limit)
     }
     const lists = listsOfAxes((axis, range) =>
-      store.find(axis, { text: wanted, by, idempotencyKeys, allTenants }, range),
+      store.find(axis, { text: wanted, by, idempotencyKeys, keyName, allTenants }, range),
     )
     const found = await readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
     const mayBeNarrowed = idempotencyKeys.length > 0 && allTenants !== true
@@ -100,6 +102,9 @@ export async function explainMessage(
   const failure = isOfWorkflow ? explainFinalFailure(steps, current.message, reason) : {}
   // After a wait has timed out, a redrive helps if the failure had another cause.
   const finalStep = failure.timedOutWait === undefined ? failure.rerunFrom : undefined
+  const job = await courseOf(context, message)
+  const isCancelled = job?.isCancelled === true || current.workflow?.isCleaningUp === true
+  const [keyed] = isCancelled ? await context.storage.inbox.jobs.keys.read([id]) : []
   const hasWaitedForSignal = steps.some(({ signals }) => signals !== undefined)
   return definedOptions<MessageDetails>({
     message: current.message,
@@ -115,7 +120,11 @@ export async function explainMessage(
     causedBy: await byId('inbox', message.causationId),
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
-    job: await courseOf(context, message),
+    job,
+    cancelledBy:
+      keyed?.cancelledBy === undefined
+        ? undefined
+        : { id: keyed.cancelledBy, event: await byId('inbox', keyed.cancelledBy) },
     ...(await withStepIds(context, message, {
       records: steps,
       summaries: await stepsOf(context, current.message, steps),

@@ -21,7 +21,7 @@ export interface OperationsStorage {
   /** The inbox. */
   readonly inbox: OperationsStorage['outbox'] &
     Pick<InboxStore, 'partition'> & {
-      readonly jobs: Pick<JobStore, 'read'>
+      readonly jobs: Pick<JobStore, 'read'> & { readonly keys: Pick<JobStore['keys'], 'read'> }
       readonly output: Pick<OutputStore, 'read'>
       readonly limits: LimitReader
       readonly steps: Pick<StepStore, 'read'>

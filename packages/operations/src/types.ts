@@ -129,6 +129,8 @@ export interface MessageDetails {
   readonly pastFailures?: readonly PastFailure[]
   /** Present if it has moved, the application has cancelled it, or its payload has a progress, output or result. */
   readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
+  /** Present if an event of `cancelOn` has cancelled it: the id of that event, and the event while it is stored. */
+  readonly cancelledBy?: { readonly id: string; readonly event?: MessageSummary | undefined }
   /** For the copy of a rerun with `sends`: those contracts, and how many of the others it has withheld. */
   readonly rerun?: {
     readonly sends: readonly string[]

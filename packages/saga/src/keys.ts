@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { AnySaga } from '@litebus/core'
-import { createContractRegistry, isStorableText, type DecodedMessage } from '@litebus/core/internal'
+import { createContractRegistry, isStorableText, keyText, type DecodedMessage } from '@litebus/core/internal'
 import type { Route } from './options.ts'
 import { Refusal } from './refusal.ts'
 
@@ -11,7 +11,7 @@ const maxLength = 400
 export function keyOf({ contract, key }: Route, message: unknown): string {
   let found: string
   try {
-    const value = key(message)
+    const value = keyText(key(message))
     if (
       typeof value === 'string' &&
       value.trim() !== '' &&

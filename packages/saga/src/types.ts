@@ -6,6 +6,7 @@ import type {
   FinalFailure,
   HandlerContext,
   JobContract,
+  KeyValue,
   MessageContract,
   MessageSender,
   Visibility,
@@ -79,13 +80,13 @@ export interface SagaStep {
   readonly contract: MessageContract<unknown>
 }
 
-/** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
+/** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters, a safe integer or a bigint. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
   /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or becomes a dead letter. */
   readonly start: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
-      readonly key: (message: T) => string
+      readonly key: (message: T) => KeyValue
       readonly handle: (message: T, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
       /** Replaces an instance that has ended. @defaultValue false: the message goes to `late`, or becomes a dead letter */
       readonly restart?: boolean
@@ -99,7 +100,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
   readonly on: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
-      readonly key: (message: T) => string
+      readonly key: (message: T) => KeyValue
       /** Drops a message that precedes the start or, without `late`, follows the end. @defaultValue false */
       readonly ignoreMissing?: boolean
       /**

@@ -196,6 +196,7 @@ export function stripPayload(row: Row): void {
   row.steps = undefined
   row.signals = undefined
   row.output = undefined
+  row.keys = undefined
   row.workflow = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace, sortedDigest } =
     row.message

@@ -1,6 +1,7 @@
 import type { JobRecord, JobState, JobStore } from '@litebus/core/adapter'
 import { onCancelOf } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
+import { createMemoryJobKeys, hasJobKey } from './job-keys.ts'
 import { earliest } from './lane.ts'
 import type { StoreParts } from './memory-store.ts'
 import { isCancelledByOperator, isHeld, stateOf, tenantOf, type Row } from './row.ts'
@@ -33,6 +34,7 @@ export function createMemoryJobs(
   timers: Pick<JobStore, 'read' | 'cancel'>,
 ): JobStore {
   return {
+    keys: createMemoryJobKeys(state, clock),
     async read(ids) {
       const rows = [...new Set(ids)]
         .flatMap((id) => state.byId.get(id) ?? [])
@@ -66,11 +68,12 @@ export function createMemoryJobs(
             keys.includes(idempotencyKey),
         ),
       ),
-    list: ({ contractName, tenantId, states, before = Infinity, limit }) =>
+    list: ({ contractName, tenantId, states, keyName, before = Infinity, limit }) =>
       Promise.resolve(
         [...state.byId.values()]
           .filter((row) => row.message.contractName === contractName && tenantOf(row) === tenantId)
           .filter((row) => row.sequence < before && row.movedTo === undefined)
+          .filter((row) => keyName === undefined || hasJobKey(row, keyName))
           .filter((row) => states.includes(jobStateOf(row, clock.now())))
           .sort((a, b) => b.sequence - a.sequence)
           .slice(0, limit)

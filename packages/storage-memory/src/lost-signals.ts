@@ -12,7 +12,11 @@ export function buryLostSignals(
   job: Row,
   now: number,
 ): ParkedMessage[] {
+  const optional = new Set(
+    job.signals?.values().flatMap(({ isOptional, position }) => (isOptional ? [position] : [])),
+  )
   const letters = (job.movedTo === undefined ? unreceivedSignals(job) : [])
+    .filter(({ position }) => !optional.has(position))
     .map((signal) => lostSignalOf(job.message, signal))
     .filter(({ id }) => !state.byId.has(id))
   if (letters.length === 0) return []

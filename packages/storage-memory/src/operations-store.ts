@@ -4,6 +4,7 @@ import { cancelledByOperator, defaultGroup, summaryOf } from '@litebus/core/inte
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { MemoryInstances } from './instances.ts'
+import { hasJobKey } from './job-keys.ts'
 import { inRange } from './list-range.ts'
 import { outcomeOfRow, withOutcome } from './outcomes.ts'
 import { isDue, isHeld, type Row } from './row.ts'
@@ -28,11 +29,12 @@ export function createMemoryOperations({
   const summarize = (axis: Axis, row: Row): MessageSummary =>
     summaryOf(axis, recordOf(row, clock.now()), row.message.body.byteLength)
   return {
-    find(axis, { text, by, idempotencyKeys = [] }, range) {
+    find(axis, { text, by, idempotencyKeys = [], keyName }, range) {
       const found = rowsOf(axis).filter(
-        ({ message }) =>
-          by.some((field) => message[field] === text) ||
-          idempotencyKeys.some((key) => message.idempotencyKey === key),
+        (row) =>
+          by.some((field) => row.message[field] === text) ||
+          idempotencyKeys.some((key) => row.message.idempotencyKey === key) ||
+          (keyName !== undefined && hasJobKey(row, keyName)),
       )
       return inRange(
         found.map((row) => ({

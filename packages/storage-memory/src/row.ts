@@ -2,6 +2,7 @@ import type { Priority, StoredMessage } from '@litebus/core'
 import {
   bodyDigest,
   type CurrentStep,
+  type KeyEntry,
   type OutputEntry,
   type RerunTerms,
   type Timing,
@@ -38,6 +39,8 @@ export interface Row {
   refundedRuns?: Partial<Record<RefundedRun, number>> | undefined
   progress?: string | undefined
   output?: OutputEntry[] | undefined
+  /** Its business keys, once it is indexed. */
+  keys?: readonly KeyEntry[] | undefined
   result?: string | undefined
   resultVersion?: number | undefined
   /** Whether `movedTo` is the copy of a rerun. */
@@ -64,7 +67,8 @@ export interface Row {
   /** When it last left the queue, by `AxisState.instant`. */
   leftAt?: number
   /** By their id. One whose transaction is open has `isPending`. */
-  signals?: Map<string, SignalRecord & { isPending: boolean; isDiscarded?: boolean }> | undefined
+  signals?:
+    Map<string, SignalRecord & { isPending: boolean; isDiscarded?: boolean; isOptional?: true }> | undefined
   /** The job that its end wakes, or its redrive or purge if it is set aside. */
   parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */

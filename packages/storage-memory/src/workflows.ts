@@ -123,7 +123,14 @@ async function storeSignal(
   if (earlier.length >= limits.count || bytes > limits.bytes) return 'full'
   // The clock has only milliseconds.
   const sentAt = state.instant(Math.max(options.clock.now(), (earlier.at(-1)?.sentAt ?? 0) + tickMs))
-  const signal = { position: earlier.length + 1, name, sentAt, value, isPending: true }
+  const signal = {
+    position: earlier.length + 1,
+    name,
+    sentAt,
+    value,
+    isPending: true,
+    ...(given.isOptional === true && { isOptional: true as const }),
+  }
   signals.set(id, signal)
   transaction.ends.push((isCommitted) => {
     signal.isPending = false

@@ -7,6 +7,7 @@ import type {
   PayloadOf,
   SendOptions,
   SendReceipt,
+  WithKeyValues,
 } from '@litebus/core'
 import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from '../send/batch.ts'
@@ -24,7 +25,7 @@ export type SendBatch<TMethod extends 'send' | 'publish'> = <
   sender: Pick<BusContext<TTransaction>, TMethod>,
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   entries: readonly BatchEntry<Payload<TInput> | PayloadOf<TContract>>[],
-  options?: Omit<SendOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>,
+  options?: WithKeyValues<Omit<SendOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>>,
 ) => Promise<SendReceipt[]>
 
 /**

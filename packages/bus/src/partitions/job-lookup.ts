@@ -1,4 +1,4 @@
-import type { Job, JobEvent } from '../features/jobs/job.ts'
+import type { Job, JobEvent } from '@litebus/core'
 
 /** A job whose handle each call looks up. `sample` is a handle of the same job in any partition, and only checks arguments. */
 export function jobIn<TResult>(sample: Job<TResult>, find: () => Promise<Job<TResult>>): Job<TResult> {

@@ -14,9 +14,10 @@ import {
   type SendOptions,
   type SendReceipt,
   type WriteOptions,
+  type WithKeyValues,
 } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { definedOptions } from '@litebus/core/internal'
+import { definedOptions, withKeyTexts } from '@litebus/core/internal'
 import { copyOptions } from '@litebus/processing/internal'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 import {
@@ -50,18 +51,23 @@ type SendOne = (
   message: unknown,
   options: MaybeInBatch<WriteOptions>,
 ) => Promise<SendReceipt>
-type Entries = readonly BatchEntry<unknown>[]
+type EntryOptions = Omit<SendOptions<never>, 'transaction'>
+type Entries = readonly { readonly message: unknown; readonly options?: EntryOptions }[]
 
 /** Sends the entries with `send` or `publish`, and stores all messages or none. `isPlain` is `Send.isPlain`. */
 export async function sendAll(
   send: SendOne,
   contract: MessageContract<unknown>,
-  entries: Entries,
-  common: WriteOptions = {},
+  given: readonly BatchEntry<unknown>[],
+  shared: WithKeyValues<WriteOptions> = {},
   isPlain = false,
 ): Promise<SendReceipt[]> {
-  const fault = faultOf(entries, common)
+  const common = withKeyTexts<WriteOptions>(shared)
+  const fault = faultOf(given, common)
   if (fault !== undefined) throw new ArgumentError(`${fault}. Nothing was written`)
+  const entries = given.map(({ message, options }) =>
+    options === undefined ? { message } : { message, options: withKeyTexts<EntryOptions>(options) },
+  )
   const areAlike =
     isPlain &&
     !('uniqueKey' in common) &&

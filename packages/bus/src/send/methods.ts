@@ -9,7 +9,16 @@ import {
   type SendOptions,
   type SendReceipt,
   type SignalOutcome,
+  type CancelOptions,
+  type RecurringOptions,
+  type ScheduleOptions,
+  type SignalByKeyOptions,
+  type SignalOptions,
+  type WithKeyValues,
+  type MessageContract,
+  type TimerReceipt,
 } from '@litebus/core'
+import { withKeyTexts } from '@litebus/core/internal'
 import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from './batch.ts'
 import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
@@ -18,10 +27,22 @@ import type { Send } from './send.ts'
 /**
  * The methods that write timers. A call from a handler has the handler's context as `from` in its options.
  */
-export type TimerCalls<TTransaction> = Pick<
-  MessageSender<TTransaction>,
-  'schedule' | 'scheduleRecurring' | 'cancel'
->
+export interface TimerCalls<TTransaction> {
+  readonly schedule: TimerCall<ScheduleOptions<TTransaction>, TimerReceipt>
+  readonly scheduleRecurring: TimerCall<RecurringOptions<TTransaction>, Omit<TimerReceipt, 'id'>>
+  readonly cancel: (
+    contract: MessageContract<unknown>,
+    options: CancelOptions<TTransaction>,
+  ) => ReturnType<MessageSender<TTransaction>['cancel']>
+}
+
+type TimerCall<TOptions, TReceipt> = (
+  contract: MessageContract<unknown>,
+  message: unknown,
+  options: TOptions,
+) => Promise<TReceipt>
+
+type SignalAddress<TTransaction> = SignalOptions<TTransaction> | SignalByKeyOptions<TTransaction>
 
 interface SenderParts<TTransaction> {
   readonly send: Send<TTransaction>
@@ -35,7 +56,9 @@ interface SenderParts<TTransaction> {
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
   readonly sendSignal: (
     from: HandlerContext<TTransaction> | undefined,
-    ...given: Parameters<MessageSender<TTransaction>['sendSignal']>
+    signal: MessageContract<unknown>,
+    payload: unknown,
+    options: SignalAddress<TTransaction>,
   ) => Promise<SignalOutcome>
   readonly clock: Clock
 }
@@ -83,7 +106,7 @@ export function createSenders<TTransaction>({
       // Middleware may reuse the options to send another message, and that message must not become part of the batch.
       const { [joinBatchKey]: joinBatch, ...options }: MaybeInBatch<SendOptions<TTransaction>> = {
         ...(from && { from }),
-        ...given,
+        ...withKeyTexts<SendOptions<TTransaction> | undefined>(given),
       }
       const outgoing = { kind, contract, message, options, ...(joinBatch && { [joinBatchKey]: joinBatch }) }
       return toCaller(send.message(outgoing).then(count, explain))
@@ -91,7 +114,8 @@ export function createSenders<TTransaction>({
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => {
     if (from !== undefined) noteShared?.(from)
     const single = { send: method('send', from), publish: method('publish', from) }
-    const own = <T>(options: T): T => (from === undefined ? options : { from, ...options })
+    const own = <T>(options: WithKeyValues<T>): T =>
+      withKeyTexts<T>(from === undefined ? options : { from, ...options })
     return {
       ...single,
       sendBatch: (contract, entries, options) =>
@@ -99,11 +123,15 @@ export function createSenders<TTransaction>({
       publishBatch: (contract, entries, options) =>
         toCaller(sendAll(single.publish, contract, entries, options, send.isPlain)),
       schedule: (contract, message, options) =>
-        toCaller(timers.schedule<unknown>(contract, message, own(options))),
+        toCaller(timers.schedule(contract, message, own<ScheduleOptions<TTransaction>>(options))),
       scheduleRecurring: (contract, message, options) =>
-        toCaller(timers.scheduleRecurring<unknown>(contract, message, own({ ...options }))),
-      cancel: (contract, options) => toCaller(timers.cancel(contract, own(options))),
-      sendSignal: (signal, payload, options) => toCaller(sendSignal(from, signal, payload, options)),
+        toCaller(
+          timers.scheduleRecurring(contract, message, own<RecurringOptions<TTransaction>>({ ...options })),
+        ),
+      cancel: (contract, options) =>
+        toCaller(timers.cancel(contract, own<CancelOptions<TTransaction>>(options))),
+      sendSignal: (signal, payload, options) =>
+        toCaller(sendSignal(from, signal, payload, withKeyTexts<SignalAddress<TTransaction>>(options))),
     }
   }
   return {

@@ -140,7 +140,7 @@ export async function show(
 
 function describe(shown: Shown, terminal: Terminal): string {
   const { message, job, rerun, timing, reason, causedBy, caused, commands } = shown
-  const { actions = [], headers = {} } = shown
+  const { actions = [], headers = {}, cancelledBy } = shown
   const state = job?.isCancelled === true ? 'cancelled' : stateOf(message)
   const fields = {
     id: message.id,
@@ -160,6 +160,8 @@ function describe(shown: Shown, terminal: Terminal): string {
     "sender's id": message.sourceId,
     'correlation id': message.correlationId,
     'idempotency key': message.idempotencyKey,
+    'cancelled by':
+      cancelledBy && `${cancelledBy.id} (${cancelledBy.event?.contractName ?? 'a deleted event'})`,
     'caused by': causedBy === undefined ? message.causationId : `${causedBy.id} (${causedBy.contractName})`,
     payload: message.bytes === undefined ? lossOf({ actions }) : `${String(message.bytes)} bytes`,
     progress: shown.progress,

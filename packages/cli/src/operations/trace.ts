@@ -39,7 +39,7 @@ export async function trace(invocation: Tracing): Promise<boolean> {
     )
     if (steps.length === 0)
       terminal.err(
-        `No message${unread.size === 0 ? '' : ' of the searched services'} has this id, sender's id, ordering key, idempotency key or correlation id. For other databases, add --with-config FILE.`,
+        `No message${unread.size === 0 ? '' : ' of the searched services'} has this id, sender's id, ordering key, idempotency key, workflow key or correlation id. For other databases, add --with-config FILE.`,
       )
     else terminal.out(draw(steps).join('\n'))
     for (const [name, service] of services) {

@@ -4,6 +4,7 @@ import { choreCases } from './cases/chores.ts'
 import { busCompletionCases } from './cases/completion.ts'
 import { busExactTextCases } from './cases/exact-texts.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
+import { jobKeyCases } from './cases/job-keys.ts'
 import { jobCases } from './cases/jobs.ts'
 import { limitCases } from './cases/limits.ts'
 import { outputCases } from './cases/output.ts'
@@ -35,6 +36,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...stepCases,
     ...lifetimeCases,
     ...peekCases,
+    ...jobKeyCases,
     ...sagaCases,
     ...busServiceCases,
     ...choreCases,

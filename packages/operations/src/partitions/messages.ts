@@ -16,7 +16,10 @@ type Store = OperationsStorage['outbox']
 export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
   return {
     ...combineStores(inboxes, 'inbox'),
-    jobs: { read: async (ids) => (await inboxes.read(({ jobs }) => jobs.read(ids))).flat() },
+    jobs: {
+      read: async (ids) => (await inboxes.read(({ jobs }) => jobs.read(ids))).flat(),
+      keys: { read: async (ids) => (await inboxes.read(({ jobs }) => jobs.keys.read(ids))).flat() },
+    },
     output: {
       async read(cursors, limits) {
         const pages = await inboxes.read(({ output }) => output.read(cursors, limits))

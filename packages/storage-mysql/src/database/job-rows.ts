@@ -44,10 +44,15 @@ export async function readUnreceived(
   t: Tables,
   row: QueueRow,
   steps: readonly StepRecord[],
-): Promise<SignalRecord[]> {
+): Promise<StoredSignal[]> {
   if (row.job.hasMoved === true) return []
   const received = steps.flatMap((step) => step.received ?? [])
   const found = await read(`SELECT doc FROM ${t.signal}
     WHERE home = ${binary(homeOf(row))} AND NOT (${isAmong('position', received, literal)}) ORDER BY position`)
-  return found.map(({ doc }) => parsed(doc) as SignalRecord)
+  return found.map(({ doc }) => parsed(doc) as StoredSignal)
+}
+
+/** The document of a signal. */
+export interface StoredSignal extends SignalRecord {
+  readonly isOptional?: true
 }

@@ -10,6 +10,7 @@ import { binary, isAmong, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { uuid, type Read } from '../sql/rows.ts'
 import { endAsCancelled, storeCancellation } from './families.ts'
+import { createJobKeyStore } from './job-key-store.ts'
 import { listJobs } from './list-jobs.ts'
 import { readRows, type SeenRow } from '../database/job-rows.ts'
 import { tenantOfRow } from '../sql/tenant-column.ts'
@@ -57,6 +58,7 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
     })
   // A timer can fire between two statements, so the inbox is asked again after the timers.
   return {
+    keys: createJobKeyStore(context),
     async read(given) {
       const ids = given.filter(isUuid)
       const found = await records(ids)

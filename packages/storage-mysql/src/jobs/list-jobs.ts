@@ -6,6 +6,7 @@ import { allOf, literal, unionOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, uuid, type Read } from '../sql/rows.ts'
 import { tenantOfRow } from '../sql/tenant-column.ts'
+import { jobsWithKey } from './job-key-store.ts'
 
 const isInState: Readonly<Record<JobState, string>> = {
   waiting: `${stateName} IN ('awaiting', 'retryScheduled')`,
@@ -19,18 +20,10 @@ const isInState: Readonly<Record<JobState, string>> = {
 export async function listJobs(
   read: Read,
   t: Tables,
-  { contractName, tenantId, states, before, limit }: JobSelection,
+  { contractName, tenantId, states, keyName, before, limit }: JobSelection,
 ): ReturnType<JobStore['list']> {
-  const paths = new Paths(t, read)
-  const ofTenant = await paths.ofTenants([tenantId])
-  // The first path has the ready rows. The others also have the tenant's history, which only two states need.
   const chosen =
-    states.includes('succeeded') || states.includes('cancelled')
-      ? ofTenant
-      : [
-          ...ofTenant.slice(0, 1),
-          paths.inLines(`line BETWEEN ${literal(Line.lost)} AND ${literal(Line.dead)}`),
-        ]
+    keyName === undefined ? await pathsOf(new Paths(t, read), tenantId, states) : [jobsWithKey(t, keyName)]
   const isSelected = allOf([
     `${tenantOfRow} = ${literal(tenantId)} AND contract = ${literal(contractName)}`,
     `(${['FALSE', ...states.map((state) => isInState[state])].join(' OR ')})`,
@@ -48,4 +41,12 @@ export async function listJobs(
     .map(({ seq, id }) => ({ id: uuid(id), sequence: integer(seq) }))
     .sort((a, b) => b.sequence - a.sequence)
     .slice(0, limit)
+}
+
+async function pathsOf(paths: Paths, tenantId: string, states: readonly JobState[]) {
+  const ofTenant = await paths.ofTenants([tenantId])
+  // The first path has the ready rows. The others also have the tenant's history, which only two states need.
+  return states.includes('succeeded') || states.includes('cancelled')
+    ? ofTenant
+    : [...ofTenant.slice(0, 1), paths.inLines(`line BETWEEN ${literal(Line.lost)} AND ${literal(Line.dead)}`)]
 }

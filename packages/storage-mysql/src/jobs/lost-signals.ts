@@ -12,7 +12,8 @@ import { appendIn } from './caused-messages.ts'
 export async function lostSignalsOf({ read, t }: Unit, row: QueueRow): Promise<SignalRecord[]> {
   if (row.state !== State.done || endingIn(row).movedTo !== undefined) return []
   const any = await read(`SELECT 1 FROM ${t.signal} WHERE home = ${binary(homeOf(row))} LIMIT 1`)
-  return any.length === 0 ? [] : readUnreceived(read, t, row, await readSteps(read, t, row))
+  const signals = any.length === 0 ? [] : await readUnreceived(read, t, row, await readSteps(read, t, row))
+  return signals.filter(({ isOptional }) => isOptional !== true)
 }
 
 export async function buryLostSignals(unit: Unit, row: QueueRow): Promise<void> {

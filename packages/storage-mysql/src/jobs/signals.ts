@@ -2,7 +2,7 @@
  * The senders of signals to a job take turns by locking its mailbox, a cell. A sender does not lock the job's own row, so a
  * run never waits for a sender. It leaves a note, which wakes the job once that has no lease.
  */
-import type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from '@litebus/core/adapter'
+import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { assertFits } from '../append/write-batch.ts'
 import { lockCell, saveCell } from '../database/cells.ts'
@@ -18,7 +18,15 @@ import { findContested, queueFor } from '../transaction/new-rows.ts'
 import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn } from '../transaction/write-in.ts'
-import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from '../database/job-rows.ts'
+import {
+  homeOf,
+  mailboxOf,
+  readRows,
+  readSteps,
+  readUnreceived,
+  type SeenRow,
+  type StoredSignal,
+} from '../database/job-rows.ts'
 import { findByKey } from './job-store.ts'
 
 /** The cell of a job's signals. */
@@ -67,7 +75,10 @@ export function createSignals<TTransaction>(
       const [row] = await readRows(read, t, [id])
       const signals =
         row === undefined ? [] : await readUnreceived(read, t, row, await readSteps(read, t, row))
-      return signals.filter(({ name }) => names?.includes(name) !== false).slice(0, limit)
+      return signals
+        .filter(({ name }) => names?.includes(name) !== false)
+        .slice(0, limit)
+        .map(({ position, name, sentAt, value }) => ({ position, name, sentAt, value }))
     },
     async hasSender(id) {
       const [row] = await readRows(read, t, [id])
@@ -139,7 +150,8 @@ export async function storeSignal(
     name,
     sentAt: now / 1000,
     value,
-  } satisfies SignalRecord)
+    ...(signal.isOptional === true && { isOptional: true }),
+  } satisfies StoredSignal)
   assertFits('a signal', record, (await context.ready()).packetBytes)
   await run(saveCell(t, mailboxOf(row), { ...mailbox, ids: [...ids, id], bytes: total }))
   await run(`INSERT INTO ${t.signal} VALUES (${binary(homeOf(row))}, ${literal(ids.length + 1)}, ${record})`)

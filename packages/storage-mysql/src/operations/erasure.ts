@@ -37,7 +37,7 @@ import type { Unit } from '../database/unit.ts'
 import { endAsCancelled } from '../jobs/families.ts'
 import { lockSaga, sagaOf, saveSaga } from '../sagas/saga-rows.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, binary, inChunks, literal, nameOf } from '../sql/literals.ts'
+import { allOf, binary, deleteFrom, inChunks, literal, nameOf } from '../sql/literals.ts'
 import { nameOrNull } from '../sql/rows.ts'
 import { tenantOfRow } from '../sql/tenant-column.ts'
 import { audit } from './actions.ts'
@@ -235,6 +235,14 @@ async function eraseRows(
   for (const row of rows) if (row.state !== State.done) endAsCancelled(unit, row)
   await unit.applyRules()
   await strip(unit, rows, { keepsGroup: true, isErased: true })
+  if (unit.context.axis === 'inbox')
+    unit.own.defer(
+      deleteFrom(
+        unit.t.lookup,
+        'id',
+        rows.map(({ id }) => binary(id)),
+      ),
+    )
   await unit.wakeHeads(lanes)
   const record = { ...note, action: 'erase', axis: unit.context.axis, messageIds } as const
   // The first batch of the erasure has recorded its trail.

@@ -6,6 +6,7 @@ import { bareSummaryOf, operatorsReader, readFound, withOutcome } from '../admin
 import { hasJson } from '../database/selection-sql.ts'
 import { keyNamesOfAllTenants } from '../append/slots.ts'
 import type { Context } from '../database/context.ts'
+import { jobsWithKey } from '../jobs/job-key-store.ts'
 import { allOf, binary, isAmong, literal, nameOf, unionOf } from '../sql/literals.ts'
 import { integerOrNull } from '../sql/rows.ts'
 
@@ -21,7 +22,7 @@ const columnOf: Readonly<Record<Exclude<Search['by'][number], 'id'>, NamedColumn
 /** See `OperationsStore.find`. A position is the time at which a message was stored, and its sequence. */
 export async function find(
   context: Context,
-  { text, by, idempotencyKeys = [] }: Search,
+  { text, by, idempotencyKeys = [], keyName }: Search,
   { limit, after }: ListRange,
 ): Promise<Listed<MessageSummary>[]> {
   const { queue, message, key } = context.t
@@ -39,6 +40,10 @@ export async function find(
       hasJson('metadata', `"idempotencyKey":${JSON.stringify(one)}`),
     )
   })
+  if (keyName !== undefined && context.axis === 'inbox') {
+    const { from, where } = jobsWithKey(context.t, keyName)
+    pages.push(`SELECT created_at, seq FROM ${from} WHERE ${allOf([where, rest])} ${newest}`)
+  }
   for (const field of by) {
     if (field === 'id') {
       pages.push(pageOf(message, isAmong('id', [text].filter(isUuid), binary)))

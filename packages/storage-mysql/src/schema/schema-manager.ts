@@ -16,6 +16,7 @@ import { errors, ifBusy, ifServerSays } from '../errors/server-errors.ts'
 import { nameOf } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { integer, type Row, type Run } from '../sql/rows.ts'
+import { fourthVersion } from './fourth-version.ts'
 import { secondVersion } from './second-version.ts'
 import { examineServer, type ServerFacts } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
@@ -43,7 +44,7 @@ export interface SchemaManager {
 export type Migrations = readonly ((names: Names) => readonly string[])[]
 
 /** The migrations of this package. */
-export const released: Migrations = [firstVersion, secondVersion, thirdVersion]
+export const released: Migrations = [firstVersion, secondVersion, thirdVersion, fourthVersion]
 
 /** Dependencies of {@link createSchema}. */
 export interface SchemaParts {

@@ -23,6 +23,7 @@ const sharedTables = [
   'signal',
   'output',
   'ticket',
+  'lookup',
   'child',
   'saga',
   'action',

@@ -22,7 +22,7 @@ import { bindTo, equals, type Bind, type Found, type Source } from './source.ts'
 const isUnreadable = `m.contract_name = ${literal(unreadableContract.name)} and m.body is not null`
 
 /** The messages of an axis. An erased one is a done row without payload, which neither redrive nor replay takes. */
-export function messageSource(names: AxisNames, erasure: TracedErasure): Source {
+export function messageSource(names: AxisNames, erasure: TracedErasure, jobKey: string): Source {
   const { axis, message, queue, dead, done } = names
   const trail = addedIdsOf(erasure)
   const mayFollow = (bind: Bind): string =>
@@ -82,6 +82,8 @@ export function messageSource(names: AxisNames, erasure: TracedErasure): Source 
         ${forgetErrorTexts(names, 'array(select m.id from m)')}`,
         [seqs],
       )
+      if (axis === 'inbox')
+        await run(`delete from ${jobKey} where id = any ($1::uuid[])`, [rows.map(({ id }) => id)])
       return rows
     },
   }

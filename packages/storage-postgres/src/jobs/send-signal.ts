@@ -12,7 +12,7 @@ import type { JobParts } from './job-store.ts'
 /** The expression that stores a signal. */
 export function signalCall(axis: JobParts['axis']): string {
   return `${axis.fn('signal')}($1::text::uuid, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text::integer, $8::text::bigint, $9::text::boolean,
-    $10::text::text[])`
+    $10::text::text[], $11::text::boolean)`
 }
 
 /** Its parameters. */
@@ -28,6 +28,7 @@ export function signalValues(signal: NewSignal): (string | null)[] {
     value,
     ...terms,
     jobKeys ? textArray(jobKeys) : null,
+    String(signal.isOptional === true),
   ]
 }
 

@@ -10,6 +10,7 @@ import type {
 import { isUuid, summaryOf } from '@litebus/core/internal'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
+import { jobsWithKey } from '../jobs/job-key-store.ts'
 import { hasId } from '../schema/current/message-columns.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import { textArray, type Row, type Run } from '../sql/statement.ts'
@@ -41,7 +42,7 @@ export async function findMessages(
   read: Run,
   names: Names,
   side: Axis,
-  { text, by, idempotencyKeys = [], allTenants = false, limit, after }: ListRange & Search,
+  { text, by, idempotencyKeys = [], allTenants = false, keyName, limit, after }: ListRange & Search,
 ): Promise<readonly Listed<MessageSummary>[]> {
   const axis = names[side]
   const values: unknown[] = [after?.[0] ?? null, limit]
@@ -49,6 +50,8 @@ export async function findMessages(
   const pageOf = (source: string, condition: string): string => `(select s.seq from ${source} s
       where ${condition} and ($1::bigint is null or s.seq < $1::bigint) order by s.seq desc limit $2::integer)`
   const searches = by.map((field) => pageOf(axis.message, conditionOf(axis, field, text, parameter)))
+  if (keyName !== undefined && side === 'inbox')
+    searches.push(pageOf(jobsWithKey(names, parameter(keyName)), 'true'))
   if (idempotencyKeys.length > 0) {
     const list = (texts: readonly string[]): string => `unnest(${parameter(textArray(texts))}::text::text[])`
     const searched = allTenants ? undefined : await searchedTenants(read, names, { text, by })

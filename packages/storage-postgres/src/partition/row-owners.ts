@@ -40,6 +40,7 @@ export const rowOwners: Readonly<Record<string, RowOwner>> = {
   inbox_step: workflow,
   inbox_output: workflow,
   inbox_wake_up: workflow,
+  inbox_job_key: workflow,
   inbox_ticket: { message: 'inbox_message', by: 'seq' },
   inbox_message: { tenant: placingTenant },
   outbox_message: tenant,

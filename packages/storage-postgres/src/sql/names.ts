@@ -103,6 +103,8 @@ export interface Names {
   readonly step: string
   /** The steps that wait for the limits of a group, or use its slots. */
   readonly ticket: string
+  /** The business keys of workflows. */
+  readonly jobKey: string
   /** The output of jobs. */
   readonly output: string
   /** Wake-ups: notes that a waiting workflow may be able to continue. */
@@ -258,6 +260,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     step: qualify('inbox_step'),
     output: qualify('inbox_output'),
     ticket: qualify('inbox_ticket'),
+    jobKey: qualify('inbox_job_key'),
     wakeUp: qualify('inbox_wake_up'),
     service: qualify('service'),
     partition: qualify('partition'),

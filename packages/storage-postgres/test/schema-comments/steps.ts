@@ -24,7 +24,8 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       follows: 'The step whose outcome the handler had got last when it began',
       rewind:
         'For a correction: the steps that an operator has made run again, with the choices for each, as JSON',
-      must_finish: 'Whether its children continue while their parent cleans up',
+      must_finish:
+        'Whether its children continue while their parent cleans up. False for a signal that may stay unreceived',
       lifetime:
         'For the row with the empty name: a copy of inbox_queue.lifetime, for a redrive, move or rerun',
       value_version:
@@ -41,6 +42,18 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       size: 'The bytes of its values before their encryption',
       step: 'The name of its step; empty in a plain job',
       value: 'Its values as a JSON array, which may be encrypted. Null for the reset of its step',
+    },
+  ],
+  inbox_job_key: [
+    'The business keys of the jobs of workflows, and of the events that have not reached their jobs yet',
+    {
+      id: 'Id of the message',
+      name: 'Digest of the key; all zeros for a message without keys',
+      scope: 'Digest of the workflow and the tenant',
+      origin: 'The same for the copies of one message, so that an event spares the job that it has started',
+      position: 'The seq of the message, or of the message that it replaces',
+      cancelled_by: 'For a job: the id of the first event that has asked for its cancellation',
+      role: 'job, cancel or signal',
     },
   ],
   inbox_ticket: [

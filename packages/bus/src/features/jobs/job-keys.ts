@@ -1,10 +1,9 @@
 /* Finds a job by the idempotency key with which it was sent. */
-import { ArgumentError } from '@litebus/core'
+import { ArgumentError, type JobKey, type TenantJobId } from '@litebus/core'
 import { optionFaults, type JobStore } from '@litebus/core/adapter'
 import { isStorableText, defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
 import { missingTenant, withoutEmptyTenant } from '../../send/missing-tenant.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import type { JobKey, TenantJobId } from './job.ts'
 import { checkTenant } from './list-jobs.ts'
 
 /** The idempotency keys of the jobs in one store. */

@@ -1,5 +1,5 @@
 /* One page of the jobs of a tenant. */
-import { ArgumentError, type MessageContract, type MessageRecord } from '@litebus/core'
+import { ArgumentError, type KeyValue, type MessageContract, type MessageRecord } from '@litebus/core'
 import {
   optional,
   optionFaults,
@@ -10,7 +10,7 @@ import {
   type OptionShape,
   type WorkItem,
 } from '@litebus/core/adapter'
-import { createContractRegistry, isStorableText } from '@litebus/core/internal'
+import { createContractRegistry, isStorableText, jobKeyName, keyText } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import type { BusStorage } from '../../plan/bus-options.ts'
 
@@ -18,6 +18,8 @@ import type { BusStorage } from '../../plan/bus-options.ts'
 export interface ListJobsOptions {
   /** The tenant of the jobs, or `''` for none. */
   readonly tenantId: string
+  /** Only the jobs with this key from the option `keys` of their workflow. @defaultValue all */
+  readonly key?: KeyValue
   /** A job that waits for its next attempt is `waiting`. @defaultValue all */
   readonly states?: readonly JobState[] | undefined
   /** The `next` of the previous page. @defaultValue the first page */
@@ -60,6 +62,11 @@ const allStates: readonly JobState[] = ['waiting', 'running', 'succeeded', 'fail
 
 const shape: OptionShape<ListJobsOptions> = {
   tenantId: 'any?',
+  key: optional.that(
+    optional.any(undefined),
+    (given: unknown) => typeof keyText(given) === 'string',
+    'to be a text, a safe integer or a bigint',
+  ),
   states: optional.that(
     optional.any(undefined),
     (given: unknown) => Array.isArray(given) && given.every((state: JobState) => allStates.includes(state)),
@@ -90,14 +97,18 @@ export async function listJobs<T, TTransaction>(
 ): Promise<JobPage<T>> {
   checkTenant((Object(options) as Partial<ListJobsOptions>).tenantId)
   const faults = [...optionFaults('', options, { shape }), ...rangeFaults('', options, shape)]
+  // A missing id must not select the jobs of all keys.
+  if (Object.hasOwn(options, 'key') && (options.key as unknown) === undefined)
+    faults.push('expected a key, found undefined; omit the option to list all jobs')
   if (faults.length > 0) throw new ArgumentError(`listJobs: ${faults.join('; ')}`)
-  const { tenantId, states = allStates, after, limit = 50 } = options
+  const { tenantId, key, states = allStates, after, limit = 50 } = options
   if (!isStorableText(tenantId)) return { items: [] }
   const before = after === undefined ? undefined : Number(after)
   const found = await inbox.jobs.list({
     contractName: contract.name,
     tenantId,
     states,
+    keyName: key === undefined ? key : jobKeyName(keyText(key)),
     before,
     limit: limit + 1,
   })

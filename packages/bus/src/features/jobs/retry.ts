@@ -1,9 +1,8 @@
 /* The retry of a job for the application. It follows the rules of an operator's redrive. */
-import { ArgumentError } from '@litebus/core'
+import { ArgumentError, type Job } from '@litebus/core'
 import { optionFaults, type FamilyMember, type JobRecord, type OperationsStore } from '@litebus/core/adapter'
 import { isStorableText } from '@litebus/core/internal'
 import { Family, isWorkflow, refusalsOf, reopenedParents, revivalOf } from '@litebus/processing/internal'
-import type { Job } from './job.ts'
 
 type Retry = Job<unknown>['retry']
 

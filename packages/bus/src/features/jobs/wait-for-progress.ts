@@ -1,5 +1,4 @@
-import { ArgumentError } from '@litebus/core'
-import type { Job, JobOutcome, JobStatus } from './job.ts'
+import { ArgumentError, type Job, type JobOutcome, type JobStatus } from '@litebus/core'
 
 /**
  * The key under which `waitForProgress` passes its condition in the options of `wait`. It is no public

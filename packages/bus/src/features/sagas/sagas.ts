@@ -1,6 +1,6 @@
 import { ArgumentError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
-import { readSagaInstance } from '@litebus/core/internal'
+import { readSagaInstance, keyText } from '@litebus/core/internal'
 import { type WriterOptions, cipherOf, decryptedSagas } from '@litebus/processing/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../background/feature.ts'
@@ -34,7 +34,7 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
     async readSaga({ state }, key, options = {}) {
       const faults = optionFaults('', options, { shape: { tenantId: 'any?' } })
       if (faults.length > 0) throw new ArgumentError(`readSaga: ${faults.join('; ')}`)
-      return readSagaInstance(decrypting, state, { key, tenantId: options.tenantId })
+      return readSagaInstance(decrypting, state, { key: keyText(key), tenantId: options.tenantId })
     },
     inbox: sagas.length === 0 ? inbox : inboxWithSagaKeys(plan),
     tasks,

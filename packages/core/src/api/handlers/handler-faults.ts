@@ -20,6 +20,7 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   }),
   maxPerCommit: optional.integer(undefined, { min: 1, max: 1000 }),
   acceptsSteps: 'boolean?',
+  keyRules: 'any?',
   batch: 'any?',
   handle: 'function',
 }

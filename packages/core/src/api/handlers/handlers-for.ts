@@ -1,6 +1,8 @@
+import type { MessageContract } from '../contracts/message-contract.ts'
 import type { MessageStore } from '../../ports/queue/message-store.ts'
 import { defineBatchHandler } from './define-batch-handler.ts'
 import { defineHandler, defineTransactionalHandler } from './define-handler.ts'
+import { defineHandlers } from './define-handlers.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 /** The type of a storage's transactions, as in `TransactionOf<typeof storage>`. */
@@ -14,6 +16,10 @@ export interface HandlersFor<TTransaction> {
   readonly defineHandler: <T, TReturned = never>(
     handler: Parameters<typeof defineHandler<T, TTransaction, TReturned>>[0],
   ) => MessageHandler<T, TTransaction>
+  /** Declares one function as the handler of several contracts. */
+  readonly defineHandlers: <const TContracts extends readonly MessageContract<unknown>[]>(
+    options: Parameters<typeof defineHandlers<TContracts, TTransaction>>[0],
+  ) => ReturnType<typeof defineHandlers<TContracts, TTransaction>>
   /** Declares a handler that runs in the transaction that completes its message. */
   readonly defineTransactionalHandler: <T, TReturned = never>(
     handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned>>[0],
@@ -30,4 +36,9 @@ export interface HandlersFor<TTransaction> {
  */
 export const handlersFor: <TTransaction>(storage: {
   readonly inbox: MessageStore<TTransaction>
-}) => HandlersFor<TTransaction> = () => ({ defineHandler, defineTransactionalHandler, defineBatchHandler })
+}) => HandlersFor<TTransaction> = () => ({
+  defineHandler,
+  defineHandlers,
+  defineTransactionalHandler,
+  defineBatchHandler,
+})

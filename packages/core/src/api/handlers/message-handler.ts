@@ -59,6 +59,8 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean
+  /** Set by `defineWorkflow` from `keys`, `cancelOn` and `signalOn`. A copy of the handler has to keep it. */
+  readonly keyRules?: unknown
   /**
    * Set by `defineBatchHandler`. If this is set, `handle` is called only for a message that runs outside a
    * batch.

@@ -1,3 +1,4 @@
+import type { WithKeyValues } from '../messages/key-value.ts'
 import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { TransactionalWriteOptions } from '../../ports/queue/writers.ts'
 import type { TransactionalContext } from './message-handler.ts'
@@ -36,7 +37,7 @@ export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTr
 export type SendMessage<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   message: Payload<TInput> | PayloadOf<TContract>,
-  options?: SendOptions<TTransaction>,
+  options?: WithKeyValues<SendOptions<TTransaction>>,
 ) => Promise<SendReceipt>
 
 /**

@@ -1,3 +1,4 @@
+import type { WithKeyValues } from '../messages/key-value.ts'
 import type { ContractWithInput, MessageContract, Payload, PayloadOf } from '../contracts/message-contract.ts'
 import type { Visibility } from '../messages/new-message.ts'
 import type { CancelOutcome } from '../../ports/features/timer-store.ts'
@@ -57,11 +58,11 @@ export interface Timers<TTransaction = unknown> {
   readonly schedule: <T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
-    options: ScheduleOptions<TTransaction>,
+    options: WithKeyValues<ScheduleOptions<TTransaction>>,
   ) => Promise<TimerReceipt>
   /** Cancels a timer, unless a handler has started for its message. */
   readonly cancel: (
     contract: MessageContract<unknown>,
-    options: CancelOptions<TTransaction>,
+    options: WithKeyValues<CancelOptions<TTransaction>>,
   ) => Promise<CancelOutcome>
 }

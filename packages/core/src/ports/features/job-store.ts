@@ -1,5 +1,6 @@
 import type { MessageState } from '../../api/messages/message-state.ts'
 import type { FailureRecord, Lease } from '../queue/lease.ts'
+import type { JobKeyStore } from './job-key-store.ts'
 
 /** What an inbox knows about the course of one row. */
 export interface JobRecord {
@@ -44,6 +45,8 @@ export interface JobSelection {
   readonly tenantId: string
   /** Any of these states. */
   readonly states: readonly JobState[]
+  /** Only jobs that have an entry with this `name` in the `JobKeyStore`, and their payload. @defaultValue all */
+  readonly keyName?: string | undefined
   /** Only rows with a lower sequence. */
   readonly before?: number | undefined
   /** The most rows. */
@@ -55,6 +58,8 @@ export interface JobSelection {
  * and writes the messages of `failureOf` together with each dead letter.
  */
 export interface JobStore {
+  /** The business keys of workflows. */
+  readonly keys: JobKeyStore
   /** Reads the rows that exist, in one statement. A pending timer counts as `awaiting`. */
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
   /** The id of the earliest row of a contract and tenant that has one of these idempotency keys. */

@@ -21,6 +21,8 @@ export interface NewSignal {
   readonly limits: { readonly count: number; readonly bytes: number }
   /** Whether a dead letter stores it too, for its redrive. */
   readonly keepIfFailed?: boolean | undefined
+  /** Whether the job may end without receiving it. It then becomes no dead letter. @defaultValue false */
+  readonly isOptional?: boolean | undefined
 }
 
 /** A stored signal. It follows its job, and is deleted with the job's payload. */
@@ -43,7 +45,7 @@ export type SignalOutcome = 'sent' | 'alreadySent' | 'alreadyEnded' | 'notFound'
  * takes effect once the job has no lease: it is due at once if one of its steps can end, and otherwise within a minute if it
  * waits for children, so that it copies their results before retention deletes them.
  *
- * If a job succeeds or is cancelled for good with signals that no step has received, that also stores a wake-up. The lease call that
+ * If a job succeeds or is cancelled for good with signals that no step has received and that are not optional, that also stores a wake-up. The lease call that
  * applies it makes each of these signals a dead letter with the code `SIGNAL_NOT_RECEIVED`, and lists it in `parkedMessages`.
  */
 export interface WorkflowStore<TTransaction = unknown> {

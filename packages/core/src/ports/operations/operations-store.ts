@@ -124,6 +124,8 @@ export interface OperationsStore {
        * look only in the tenants of those matches, and then has `narrowsSearch`. It may also ignore the keys. @defaultValue none
        */
       readonly idempotencyKeys?: readonly string[] | undefined
+      /** In the inbox, also finds the jobs that `JobSelection.keyName` selects, of any tenant. @defaultValue none */
+      readonly keyName?: string | undefined
       /** Whether the keys have to be looked up in all tenants, even if the text matches a field. @defaultValue false */
       readonly allTenants?: boolean | undefined
     },

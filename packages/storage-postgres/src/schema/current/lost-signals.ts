@@ -52,7 +52,7 @@ begin
   from ${inbox.message} m where m.id = p_id and exists (select from ${inbox.done} d where d.seq = m.seq and d.moved_to is null);
   if not found then return v_letters; end if;
   for v_signal in select g.position, ${literal(lostSignalPrefix)} || g.signals[1] as contract, g.value
-    ${unreceivedSignals(names, 'p_id')} order by g.position
+    ${unreceivedSignals(names, 'p_id')} and g.must_finish is not false order by g.position
   loop
     v_id := (${idSeries(`'signal ' || p_id || ' ' || v_signal.position`)} limit 1);
     continue when exists (select from ${inbox.message} m where m.id = v_id);

@@ -99,7 +99,7 @@ function signal({ inbox, step }: Names): string {
   const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('signal')}(
   p_id uuid, p_contract text, p_tenant text, p_signal_id text, p_name text, p_value text, p_max_count integer, p_max_bytes bigint,
-  p_keep_if_failed boolean default false, p_keys text[] default null
+  p_keep_if_failed boolean default false, p_keys text[] default null, p_is_optional boolean default false
 ) returns text
 ${leasingSettings}
 as $litebus$
@@ -131,8 +131,8 @@ begin
   select count(*) + 1, coalesce(sum(octet_length(s.value)), 0) + octet_length(p_value) into v_count, v_bytes
   from ${step} s where s.id = p_id and s.kind = 'signal';
   if v_count > p_max_count or v_bytes > p_max_bytes then return 'full'; end if;
-  insert into ${step} (id, started_at, position, kind, name, signals, value)
-  values (p_id, clock_timestamp(), v_count, 'signal', p_signal_id, array[p_name], p_value);
+  insert into ${step} (id, started_at, position, kind, name, signals, value, must_finish)
+  values (p_id, clock_timestamp(), v_count, 'signal', p_signal_id, array[p_name], p_value, case when p_is_optional then false end);
   perform ${inbox.fn('wake_job')}(p_id, false);
   return 'sent';
 end $litebus$`

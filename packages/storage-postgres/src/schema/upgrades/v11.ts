@@ -1,13 +1,23 @@
+import { jobKeyTable } from '../current/job-keys.ts'
+import { grantLike } from '../grants.ts'
 import type { Migration } from '../migration.ts'
 
 /** The upgrade to version 11. No row changes. */
 export const version11: Migration = {
   version: 11,
-  name: 'leases of woken jobs',
+  marker: ['column', 'inbox_job_key.position'],
+  name: 'leases of woken jobs, and keys of workflows',
   isAdditive: true,
-  formerSignatures: ({ inbox, outbox }) =>
-    [inbox, outbox].map(
+  relations: 'inbox_job_key',
+  tables: (names) => ({
+    inbox_job_key: jobKeyTable(names).map((create) => create.replace(/^create \w+/u, '$& if not exists')),
+  }),
+  statements: ({ inbox, jobKey, isMovable }) => (isMovable ? [] : [grantLike(inbox.queue, jobKey)]),
+  formerSignatures: ({ inbox, outbox }) => [
+    `${inbox.fn('signal')}(uuid, text, text, text, text, text, integer, bigint, boolean, text[])`,
+    ...[inbox, outbox].map(
       (axis) =>
         `${axis.fn('lease')}(text, text[], text[], jsonb, jsonb, text, text, double precision, integer, integer, integer, bigint, bigint, boolean, bigint[], text, bigint, integer, jsonb, text[], bigint[], integer, boolean, boolean, bigint, double precision, boolean)`,
     ),
+  ],
 }

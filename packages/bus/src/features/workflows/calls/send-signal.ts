@@ -11,9 +11,18 @@ import {
   type SignalByKeyOptions,
   type SignalOptions,
   type TraceContext,
+  type WithKeyValues,
 } from '@litebus/core'
 import { optionFaults, type JobRecord, type NewSignal, type SignalOutcome } from '@litebus/core/adapter'
-import { definedOptions, idOfSend, isUuid, liteBusNamespace, uuidV5, formsOf } from '@litebus/core/internal'
+import {
+  definedOptions,
+  idOfSend,
+  isUuid,
+  liteBusNamespace,
+  uuidV5,
+  formsOf,
+  withKeyTexts,
+} from '@litebus/core/internal'
 import { commitOf, createMessageWriter, toCaller, cipherOf, isUnfinished } from '@litebus/processing/internal'
 import { pick } from '../../../plan/bus-options.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
@@ -57,10 +66,10 @@ export function sendSignal<TTransaction, T, TInput = T>(
   sender: Pick<BusContext<TTransaction>, 'send'>,
   signal: MessageContract<T> | ContractWithInput<unknown, TInput>,
   payload: Payload<TInput>,
-  options: SignalOptions<NoInfer<TTransaction>> | SignalByKeyOptions<NoInfer<TTransaction>>,
+  options: WithKeyValues<SignalOptions<NoInfer<TTransaction>> | SignalByKeyOptions<NoInfer<TTransaction>>>,
 ): Promise<SignalOutcome> {
   const sending = async (): Promise<SignalOutcome> =>
-    signalSenderOf<TTransaction>(sender)(signal, payload, options)
+    signalSenderOf<TTransaction>(sender)(signal, payload, withKeyTexts<Address<TTransaction>>(options))
   return toCaller(sending())
 }
 
@@ -214,9 +223,9 @@ async function unreachable<TTransaction>(
  * Returns the function that encodes a signal for the store. It uses a message writer, so that the payload is
  * validated like the payload of a message.
  */
-function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>) {
-  const cipher = cipherOf(options.encryption)
-  const limits = { count: maxSignals, bytes: valueLimits(options).total }
+function signalEncoder<TTransaction>(plan: BusPlan<TTransaction>) {
+  const { options, storage } = plan
+  const store = signalStorer(plan)
   const writers = new WeakMap<object, ReturnType<typeof createMessageWriter<TTransaction>>>()
   return async (
     { contract, message, options: { from, tenantId = from?.tenantId } }: Outgoing<TTransaction>,
@@ -240,6 +249,24 @@ function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>
         ? from &&
           idOfSend({ from, contractName: name, body: formsOf(body).input, address: target, transaction })
         : uuidV5(liteBusNamespace, JSON.stringify(['signal', name, key]))
+    const stored = await store({ contractName: name, contractVersion: version, body, trace, tenantId })
+    return { ...stored, id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, keepIfFailed }
+  }
+}
+
+/** Returns the function that makes the stored value of a signal from a payload in clear text. */
+export function signalStorer<TTransaction>({
+  options,
+}: BusPlan<TTransaction>): (message: {
+  readonly contractName: string
+  readonly contractVersion: number
+  readonly body: Uint8Array
+  readonly trace?: TraceContext | undefined
+  readonly tenantId?: string | undefined
+}) => Promise<Pick<NewSignal, 'value' | 'limits'>> {
+  const cipher = cipherOf(options.encryption)
+  const limits = { count: maxSignals, bytes: valueLimits(options).total }
+  return async ({ contractName: name, contractVersion: version, body, trace, tenantId }) => {
     const stored: StoredSignal = {
       name,
       version,
@@ -247,7 +274,6 @@ function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>
       trace: trace && { traceparent: trace.traceparent },
     }
     const text = JSON.stringify(stored)
-    const value = (await cipher.keyFor(tenantId))?.encrypt('step', text) ?? text
-    return { id: id ?? randomUUID(), jobId, jobName: job.name, tenantId, name, value, limits, keepIfFailed }
+    return { value: (await cipher.keyFor(tenantId))?.encrypt('step', text) ?? text, limits }
   }
 }

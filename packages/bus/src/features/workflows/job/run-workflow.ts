@@ -7,6 +7,7 @@ import {
   postpone,
   reject,
   type HandlerContext,
+  type HandlerResult,
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
@@ -38,6 +39,8 @@ export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
   shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender'> & {
     readonly groupLimits: GroupLimits
+    /** A dry run has none, since it must not write. */
+    readonly applyEvents?: (context: HandlerContext) => Promise<HandlerResult> | undefined
   },
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
   rulesOf: (parts: RunParts<TTransaction>) => StepRules<TTransaction> = workflowRules,
@@ -60,6 +63,10 @@ export function createSteps<TTransaction>(
     const { store, lease, context, obstacles, host, attempts } = leased
     const { terms } = workflow
     attempts.setTimed(false)
+    // This comes first, so that the job is opened with the cancellation and the signals of its events.
+    const applying = shared.applyEvents?.(given)
+    const refusal = applying && (await applying.catch(obstacles.unavailable))
+    if (refusal !== undefined) return refusal instanceof RunEnd ? refusal.outcome() : refusal
     const job = await openJob({ store, cipher, lease, context, workflow: { terms, host } }).catch(
       obstacles.unavailable,
     )

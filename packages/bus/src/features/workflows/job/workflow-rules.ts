@@ -5,7 +5,7 @@
  */
 import { reject } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
-import { abortCodes, isAbortedStep } from '@litebus/core/internal'
+import { abortCodes, isAbortedStep, keyText } from '@litebus/core/internal'
 import { keepIdentity } from '../../../errors/error-identity.ts'
 import { watchLostClasses } from '../../../errors/lost-classes.ts'
 import { checkTimeout } from '../calls/arguments.ts'
@@ -246,7 +246,7 @@ function planChildren(
   // These two options apply to the call, and are not options of a send.
   delete options.mustFinish
   delete options.signal
-  const sendKeys = messages.map((message) => (typeof key === 'function' ? key(message) : key))
+  const sendKeys = messages.map((message) => keyText(typeof key === 'function' ? key(message) : key))
   if (key !== undefined && new Set(sendKeys.filter((one) => typeof one === 'string')).size < messages.length)
     throw invalidStep(
       `expected a different text as the key of each child in the step "${name}", found a repeated or missing one; pass a function, as in key: (row) => row.id`,
