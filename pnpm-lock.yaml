@@ -512,6 +512,9 @@ importers:
       postgres-4:
         specifier: npm:postgres@4.4.0
         version: postgres@4.4.0
+      request-filtering-agent:
+        specifier: 3.3.2
+        version: 3.3.2
       rhea:
         specifier: 3.0.5
         version: 3.0.5(supports-color@8.1.1)
@@ -521,6 +524,9 @@ importers:
       sequelize:
         specifier: 6.37.8
         version: 6.37.8(mariadb@3.5.4)(mysql2@3.27.0(@types/node@26.6.13))(pg@8.23.1)(supports-color@8.1.1)
+      standardwebhooks:
+        specifier: 1.4.2
+        version: 1.4.2
       stripe:
         specifier: 23.4.0
         version: 23.4.0(@types/node@26.6.13)
@@ -7570,6 +7576,10 @@ packages:
     resolution: {integrity: sha512-dYqgNSZbDwkaJ2ceRd9ojCGjBq+mOm9LmtXnAnEGyHhN/5R7iDW2TRw3h+o/jCFxus3P2LfWIIiwowAjANm7IA==}
     engines: {node: '>= 0.4'}
 
+  request-filtering-agent@3.3.2:
+    resolution: {integrity: sha512-oZ3zUE1B19rqoWFL3Jff/jzemkxM7CGyus1zwtlR8ppcGgawfgboBvlI1nTDHILhinUS46lyeYMG4j/+weYziA==}
+    engines: {node: '>=20.0.0'}
+
   require-directory@2.1.1:
     resolution: {integrity: sha512-fGxEI7+wsG9xrvdjsrlmL22OMTTiHRwAMroiEeMgq8gzoLC/PQr7RsRDSTLUg/bZAZtF+TVIkHc6/4RIKrui+Q==}
     engines: {node: '>=0.10.0'}
@@ -7888,6 +7898,9 @@ packages:
 
   standard-as-callback@2.1.0:
     resolution: {integrity: sha512-qoRRSyROncaz1z0mvYqIE4lCd9p2R90i6GxW3uZv5ucSu8tU7B5HXUP1gG8pVZsYNVaXjk8ClXHPttLyxAL48A==}
+
+  standardwebhooks@1.4.2:
+    resolution: {integrity: sha512-o+vfJtMhDfyEYh9d8qdPcr4OWN7uhru7CARM+sGaGtvc4c8+Sc/tCCFIsixuZK+lGFexM1TRXY4rAKUe7QUHbA==}
 
   statuses@2.0.2:
     resolution: {integrity: sha512-DvEy55V3DB7uknRo+4iOGT5fP1slR8wQohVdknigZPMpMstaKJQWhwiYBACJE3Ul2pTnATihhBYnRhZQHGBiRw==}
@@ -15609,6 +15622,10 @@ snapshots:
       gopd: 1.2.0
       set-function-name: 2.0.2
 
+  request-filtering-agent@3.3.2:
+    dependencies:
+      ipaddr.js: 2.5.0
+
   require-directory@2.1.1: {}
 
   require-from-string@2.0.2: {}
@@ -15957,6 +15974,8 @@ snapshots:
       escape-string-regexp: 2.0.0
 
   standard-as-callback@2.1.0: {}
+
+  standardwebhooks@1.4.2: {}
 
   statuses@2.0.2: {}
 
