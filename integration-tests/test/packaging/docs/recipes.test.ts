@@ -64,7 +64,7 @@ it('webhooks are signed, retried, logged and disabled, and by default do not rea
       await pool.query('insert into webhook_endpoint (tenant_id, url, secret) values ($1, $2, $3)',
         [path, 'http://127.0.0.1:' + server.address().port + path, 'whsec_' + key.toString('base64')])
 
-    const bus = await open(guide.webhookOptions(pool, { filter: (address) => address === '127.0.0.1' }))
+    const bus = await open(guide.webhookOptions(pool, { allowPrivateIPAddress: true, filter: (address) => address === '127.0.0.1' }))
     for (const tenant of ['/flaky', '/gone']) await guide.emit(bus, tenant, 'order.paid', { id: 7 })
     await bus.advance(60_000)
     const afterDisabling = await guide.emit(bus, '/gone', 'order.paid', { id: 8 })

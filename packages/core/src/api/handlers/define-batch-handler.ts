@@ -30,7 +30,7 @@ export type BatchContext<TTransaction = unknown> = Pick<
 /** Options of {@link defineBatchHandler}. */
 export interface BatchHandlerOptions<T, TTransaction = unknown> extends Omit<
   MessageHandler<T, TTransaction>,
-  'handle' | 'batch' | 'transactional' | 'maxPerCommit'
+  'handle' | 'batch' | 'transactional' | 'maxPerCommit' | 'keyRules'
 > {
   /**
    * Maximum number of messages per call, from 1 to 1000. The handler is called with the messages that are ready, and

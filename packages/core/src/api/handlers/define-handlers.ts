@@ -10,7 +10,7 @@ export type MessageOf<TContract> = TContract extends MessageContract<infer T> ? 
 /** Options of {@link defineHandlers}. They apply to each contract. */
 export interface HandlersOptions<TContract, TTransaction = unknown> extends Omit<
   MessageHandler<unknown, TTransaction>,
-  'contract' | 'name' | 'handle'
+  'contract' | 'name' | 'handle' | 'batch' | 'keyRules'
 > {
   /** The contracts of the messages. */
   readonly contracts: readonly TContract[]

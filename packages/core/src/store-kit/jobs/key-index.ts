@@ -31,15 +31,19 @@ const advanceEveryMs = 250
 /** How often the rows that this process cannot read are tried again. A lost encryption key can leave many. */
 const retryEveryMs = 2000
 
-/** Why a row has no keys. With `isLasting`, the row or the key function is at fault. Otherwise another process may be able to read it. */
+/** Why a row has no keys, or an event has not reached all its jobs. */
 export interface KeyFault {
+  /** Whether it needs a correction. Otherwise a later attempt, or another process, may succeed. */
   readonly isLasting: boolean
+  /** The failure code of the row. */
   readonly code: 'KEY_INVALID' | 'KEY_UNREADABLE' | 'TOO_MANY_SIGNALS' | 'JOB_REQUESTED'
+  /** The text of that failure. */
   readonly reason: string
 }
 
 /** A workflow with business keys, on one inbox. */
 export interface KeyedWorkflow {
+  /** The inbox of its jobs and events. */
   readonly inbox: InboxStore
   /** Tells the workflow from all others. It stays the same when the workflow moves to another group. */
   readonly name: () => string
