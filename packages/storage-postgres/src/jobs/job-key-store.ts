@@ -8,7 +8,7 @@ import { plainArray, textArray, type Row, type Run } from '../sql/statement.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import type { JobParts } from './job-store.ts'
 
-const doing = 'read the keys of jobs'
+const doing = 'look up the keys of jobs'
 const writing = 'store the keys of jobs'
 
 const sequenced = ([id, sequence]: Row): SequencedRow => ({ id: String(id), sequence: Number(sequence) })
@@ -142,11 +142,9 @@ export function createJobKeyStore({
       }))
     },
     async markCancelled(jobIds, eventId) {
-      await database.run(
-        writing,
-        `update ${jobKey} e set cancelled_by = $2::uuid from (
-          select id, role, name from ${jobKey} where id = any ($1::text::uuid[]) and cancelled_by is null order by id, role, name for update) l
-        where (e.id, e.role, e.name) = (l.id, l.role, l.name) and e.id = any ($1::text::uuid[])`,
+      // The primary key gives concurrent calls the same order of locks.
+      await byIndex(
+        `update ${jobKey} set cancelled_by = $2::uuid where id = any ($1::text::uuid[]) and cancelled_by is null`,
         [plainArray(jobIds), eventId],
       )
     },
