@@ -44,7 +44,7 @@ const roles = {
   // For the host and process id in the list of workers, and to serve the events of a job.
   composition: role(
     [...onEngine, 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
-    ['http', 'os', 'process', 'stream/promises'],
+    ['http', 'os', 'process', 'stream', 'stream/promises', 'http2'],
   ),
   lifecycle: role(['contracts'], ['diagnostics_channel', 'process']),
   'storage-adapter': adapter,

@@ -1,12 +1,19 @@
 import type { JobKeyStore, KeyRole, SequencedRow } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
+import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { contractPrefix, isOfKind, orderInKind } from '../schema/current/queue-kinds.ts'
 import { literal, type Names } from '../sql/names.ts'
 import { plainArray, textArray, type Row, type Run } from '../sql/statement.ts'
 import { storedGroup } from '../sql/stored-message.ts'
-import type { JobParts } from './job-store.ts'
+
+interface KeyStoreParts {
+  readonly database: Database
+  readonly installation: Names
+  /** Rejects while the schema is not migrated. */
+  readonly ready: () => Promise<void>
+}
 
 const doing = 'look up the keys of jobs'
 const writing = 'store the keys of jobs'
@@ -27,10 +34,9 @@ export function jobsWithKey({ inbox, jobKey }: Names, name: string): string {
  */
 export function createJobKeyStore({
   database,
-  axis,
-  installation: { jobKey },
+  installation: { inbox: axis, jobKey },
   ready,
-}: Pick<JobParts, 'database' | 'axis' | 'installation' | 'ready'>): JobKeyStore {
+}: KeyStoreParts): JobKeyStore {
   const { message, queue, dead, done } = axis
   const byIndex = withPlannerSettings(database, doing, { enable_seqscan: 'off', enable_bitmapscan: 'off' })
   const read: Run = async (text, values) => {

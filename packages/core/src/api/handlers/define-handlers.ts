@@ -48,7 +48,8 @@ export function defineHandlers<
   const given: unknown = contracts
   if (!Array.isArray(given) || given.length === 0)
     throw new ArgumentError('expected a list of contracts in contracts, found none; pass at least one')
-  return contracts.map((contract) =>
-    defineHandler({ ...rest, contract } as Parameters<typeof defineHandler<never, TTransaction>>[0]),
-  ) as unknown as MessageHandler<MessageOf<TContracts[number]>, TTransaction>[]
+  return contracts.map((contract) => defineHandler({ ...rest, contract })) as unknown as MessageHandler<
+    MessageOf<TContracts[number]>,
+    TTransaction
+  >[]
 }
