@@ -113,6 +113,9 @@ function properties(details: MessageDetails): Content {
   const { message, causedBy, isCleaningUp, timing, rerun, actions = [] } = details
   return facts({
     Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
+    'Cancelled by': details.cancelledBy?.event
+      ? messageLink(details.cancelledBy.event)
+      : details.cancelledBy?.id,
     Waited: timing && formatElapsed(timing.waitMs),
     'Run time': timing && formatElapsed(timing.runMs),
     Attempts: timing?.attempts.toString(),

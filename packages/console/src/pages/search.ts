@@ -10,7 +10,7 @@ import { examinedForShortId, findByShortId, isShortId } from './short-ids.ts'
 import { formatCount } from '../ui/format.ts'
 
 const hint =
-  'Enter a complete message id, sender’s id, ordering key, idempotency key, correlation id or timer key.'
+  'Enter a complete message id, sender’s id, ordering key, idempotency key, correlation id, workflow key or timer key.'
 
 const allLists = (['inbox', 'outbox'] as const).flatMap((axis) =>
   [{}, { state: 'parked' }, { state: 'cancelled' }, { state: 'succeeded' }].map(
