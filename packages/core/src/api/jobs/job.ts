@@ -1,4 +1,4 @@
-import type { FinalFailure } from '@litebus/core'
+import type { FinalFailure } from './failure-of.ts'
 
 /**
  * The state of a job. `waiting` includes the time between attempts. `noResult` means that the job has
