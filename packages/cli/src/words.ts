@@ -46,7 +46,13 @@ export function inSentences({
   notes,
   omitted,
   refusal,
+  unfinished = [],
   ...others
-}: (ActionPlan | ActionResult) & Pick<ActionPlan, 'refusal'>): object {
-  return { ...others, notes: [...notes, ...omitted].map(said), ...(refusal && { refusal: said(refusal) }) }
+}: (ActionPlan | ActionResult) & Pick<ActionPlan, 'refusal'> & Pick<ActionResult, 'unfinished'>): object {
+  return {
+    ...others,
+    notes: [...notes, ...omitted].map(said),
+    ...(refusal && { refusal: said(refusal) }),
+    ...(unfinished.length > 0 && { unfinished: unfinished.map(said) }),
+  }
 }

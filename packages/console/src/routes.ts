@@ -9,11 +9,12 @@ import { blockedKeysPage } from './pages/blocked-keys.ts'
 import { deadLettersPage } from './pages/dead-letters.ts'
 import { groupsPage } from './pages/groups.ts'
 import { historyPage } from './pages/history.ts'
-import { changeLimits, limitsPage, resetLimits, resetLimitsPage } from './pages/limits.ts'
+import { confirmLimits, limitsPage, resetLimitsPage } from './pages/limits.ts'
 import { messagePage } from './pages/message.ts'
 import { messagesPage } from './pages/messages.ts'
 import { payloadSlot, payloadStartSlots } from './pages/payload-slots.ts'
 import { tabCountSlots } from './pages/state-tabs.ts'
+import { outputPage } from './pages/output.ts'
 import { overviewPage } from './pages/overview.ts'
 import { changePause, pausePage } from './pages/pause.ts'
 import { payloadPage } from './pages/payload.ts'
@@ -75,6 +76,7 @@ const routes = Object.entries<Pick<PageRoute, 'needs'> & Partial<PageRoute & Act
   'dead-letters': { needs: ['view'], render: deadLettersPage },
   message: { needs: ['view'], render: messagePage },
   payload: { needs: ['payloads'], render: payloadPage },
+  output: { needs: ['payloads'], render: outputPage },
   'step-value': { needs: ['payloads'], render: stepValuePage },
   signal: { ...signalling, render: signalPage, perform: confirmSignal },
   signals: { ...signalling, render: signalsPage, perform: confirmSignals },
@@ -90,8 +92,12 @@ const routes = Object.entries<Pick<PageRoute, 'needs'> & Partial<PageRoute & Act
   stop: { needs: ['act'], perform: stopRedrive },
   pause: routeOf('pause', ['act'], pausePage, changePause),
   resume: routeOf('resume', ['act'], pausePage, changePause),
-  limits: { needs: ['act'], render: limitsPage, perform: changeLimits },
-  'reset-limits': { needs: ['act'], render: resetLimitsPage, perform: resetLimits },
+  limits: { needs: ['act'], render: limitsPage, perform: confirmLimits.bind(undefined, 'setLimits') },
+  'reset-limits': {
+    needs: ['act'],
+    render: resetLimitsPage,
+    perform: confirmLimits.bind(undefined, 'resetLimits'),
+  },
   replays: { needs: ['view'], render: replaysPage },
   'stop-replay': { needs: ['act'], perform: stopReplay },
   replay: { needs: ['act'], render: replayPage, perform: startReplay },

@@ -81,12 +81,21 @@ function auditLists({ store, control, audit }: Context): readonly List<AuditEntr
       })),
     async (range) =>
       (await (store.redrives?.(range) ?? summarize(audit, range))).map(
-        ({ item: { first, settled }, position }) => {
+        ({ item: { first, settled, relatives }, position }) => {
           const { target, at, approver: actor, reason, redriveId } = first
           const sent = sendOf(first)
           const action = target === undefined ? 'purge' : 'redrive'
           return {
-            item: { action, at, actor, ...splitReason(reason), redriveId, count: settled, ...sent },
+            item: {
+              action,
+              at,
+              actor,
+              ...splitReason(reason),
+              redriveId,
+              count: settled,
+              ...(relatives !== undefined && { relatives }),
+              ...sent,
+            },
             position,
           }
         },
@@ -101,8 +110,10 @@ async function summarize(
 ): Promise<readonly Listed<RedriveSummary>[]> {
   const summaries = new Map<string, RedriveSummary>()
   for await (const record of audit.read({})) {
-    const { first = record, settled = 0 } = summaries.get(record.redriveId) ?? {}
-    summaries.set(record.redriveId, { first, settled: settled + Number(record.step === 'settled') })
+    const { first = record, settled = 0, relatives: earlier = 0 } = summaries.get(record.redriveId) ?? {}
+    const moved = Number(record.step === 'settled')
+    const relatives = earlier + (record.isRelative ? moved : 0)
+    summaries.set(record.redriveId, { first, settled: settled + moved, ...(relatives > 0 && { relatives }) })
   }
   return [...summaries.values()]
     .map((item, index) => ({ item, position: [String(index)] as const }))

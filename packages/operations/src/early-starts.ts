@@ -71,9 +71,10 @@ export async function noteOnEarlyStarts(
       if (stepWaitOf(item.message) === undefined) continue
       // A job that has had a failed attempt keeps this state while it waits, so it was counted above.
       if (state === 'retryScheduled') backoffs -= 1
-      if (step?.activity === 'retry' || withBackoff.has(id)) backoffs += 1
+      const isAttemptNext = step?.activity === 'retry' || step?.activity === 'postponed'
+      if (isAttemptNext || withBackoff.has(id)) backoffs += 1
       else waiting += 1
-      if (step?.activity !== 'retry' && withBackoff.has(id)) besideWaits.push(id)
+      if (!isAttemptNext && withBackoff.has(id)) besideWaits.push(id)
     }
   const isComplete = found?.every(({ ids }) => ids.length < maxJobs) === true
   // Messages may become due between the counts.

@@ -29,11 +29,13 @@ export type {
 export type { MessageAction, ScheduleState, Stall, WaitReason } from '@litebus/processing/internal'
 export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
+export type { LimitAction, PlannedLimits } from './limit-changes.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
 export type { OperationsStorage, PartitionView, SingleStorage } from './storage.ts'
 export { combinePartitions } from './partitions/combine.ts'
 export type {
+  ReplayAction,
   ReplayEntry,
   ReplayOperations,
   ReplayOptions,
@@ -93,7 +95,7 @@ export type {
   Why,
 } from './selection/criteria.ts'
 export type { AlarmEntry } from './alarms.ts'
-export type { StepSummary } from './types.ts'
+export type { StepOutput, StepSummary } from './types.ts'
 export type { RerunRequest } from './reruns.ts'
 export type { PlannedStep, StepRerunRequest } from './step-reruns/types.ts'
 export type { SignalRequest, SignalSelection } from './workflows/signals.ts'

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util'
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import type {
   LimitChange,
   LimitOverride,
@@ -7,9 +6,11 @@ import type {
   LiveInstance,
   ProcessorLimits,
 } from '@litebus/core/adapter'
-import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
+import { describeTenantLimits } from '@litebus/core/internal'
 import { limitReportsOf } from '@litebus/processing/internal'
+import type { Actions } from './actions/types.ts'
 import { readShape, text } from './arguments.ts'
+import type { LimitAction } from './limit-changes.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import { countInstances, requireGroup } from './workers.ts'
@@ -27,6 +28,8 @@ export interface LimitStatus {
   readonly limitChange?: LimitChange | undefined
   /** The number of running instances that do not apply the last change yet. */
   readonly pendingInstances?: number
+  /** Set if it has no handler, but only steps. Its `concurrency` then has no effect. */
+  readonly hasOnlySteps?: true
 }
 
 /** A change of limits in the audit. */
@@ -35,7 +38,7 @@ export interface LimitEntry extends LimitChange {
   readonly action: 'setLimits' | 'resetLimits'
 }
 
-/** Changes the limits of handler groups at run time. An unknown group is rejected with an `ArgumentError`. */
+/** Changes the limits of handler groups at run time. An unknown group is rejected with an `ArgumentError`. For a plan, pass an action of the same name to `preview`. */
 export interface LimitOperations {
   /** Reads the limits of a handler group. */
   limits(group: string): Promise<LimitStatus>
@@ -45,45 +48,19 @@ export interface LimitOperations {
   resetLimits(request: LimitRequest): Promise<void>
 }
 
-const requestShape = { group: text, actor: text, reason: text }
-
-/** Creates the operations on limits. */
-export function createLimitOperations(context: Context): LimitOperations {
-  const { limits: log } = context.control
-  const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
-    await requireGroup(context, group)
-    await log.record({ group, actor, reason }, patch)
+/** Creates the operations on limits. Their changes are actions that plan for themselves. */
+export function createLimitOperations(context: Context, actions: Actions): LimitOperations {
+  const change = async (action: LimitAction['action'], request: LimitRequest & LimitPatch): Promise<void> => {
+    const { actor, reason, ...fields } = { ...request }
+    await actions.act({ ...fields, action }, { actor, reason })
   }
   return {
     async limits(group) {
       await requireGroup(context, readShape({ group: text }, { group }).group)
-      return limitStatusOf(group, await context.store.instances(), await log.current())
+      return limitStatusOf(group, await context.store.instances(), await context.control.limits.current())
     },
-    async setLimits(request) {
-      readShape<LimitRequest & LimitPatch>(
-        { ...requestShape, concurrency: 'any?', globalConcurrency: 'any?', rateLimit: 'any?' },
-        request,
-      )
-      const patch = readPatch(request)
-      if (context.partitioned !== undefined && [patch.globalConcurrency, patch.rateLimit].some(Boolean))
-        throw new InvalidOperationError(
-          'expected a single store for globalConcurrency and rateLimit, found partitions, each of which would apply the whole limit: set concurrency instead',
-        )
-      if (
-        typeof patch.concurrency === 'number' &&
-        hasOnlySteps(await context.store.instances(), request.group)
-      )
-        throw new InvalidOperationError(
-          `The group ${request.group} has only steps, which run in the slots of their workflows: set concurrency for the group of the workflow, or set globalConcurrency`,
-        )
-      await record(request, patch)
-    },
-    resetLimits: async (request) =>
-      record(readShape(requestShape, request), {
-        concurrency: null,
-        globalConcurrency: null,
-        rateLimit: null,
-      }),
+    setLimits: (request) => change('setLimits', request),
+    resetLimits: (request) => change('resetLimits', request),
   }
 }
 
@@ -91,21 +68,6 @@ export function createLimitOperations(context: Context): LimitOperations {
 export function hasOnlySteps(instances: readonly LiveInstance[], group: string): boolean {
   const isIn = (list: 'groups' | 'stepGroups'): boolean => instances.some((one) => one[list]?.includes(group))
   return isIn('stepGroups') && !isIn('groups')
-}
-
-/** Checks the values by the rules of the options that they replace. */
-function readPatch({ concurrency, globalConcurrency, rateLimit }: LimitPatch): LimitPatch {
-  const patch = definedOptions<LimitPatch>({ concurrency, globalConcurrency, rateLimit })
-  if (Object.keys(patch).length === 0)
-    throw new ArgumentError('expected concurrency, globalConcurrency or rateLimit, found none')
-  const values = Object.entries(patch).filter(
-    ([name, value]) => value !== null && (value !== false || name === 'concurrency'),
-  )
-  readShape<object>(
-    { ...leaseFeatureShape, concurrency: leaseFeatureShape.globalConcurrency },
-    Object.fromEntries(values),
-  )
-  return patch
 }
 
 /** Compares what the instances of a handler group report with the changes in effect. */
@@ -122,7 +84,13 @@ export function limitStatusOf(
       countInstances([one], group).instances > 0 &&
       !isDeepStrictEqual(reportOf([one])?.override, limitChange?.override),
   )
-  return { limits, configuredLimits, limitChange, pendingInstances: pending.length }
+  return {
+    limits,
+    configuredLimits,
+    limitChange,
+    pendingInstances: pending.length,
+    ...(hasOnlySteps(instances, group) && { hasOnlySteps: true }),
+  }
 }
 
 /** The changes of limits, newest first. */

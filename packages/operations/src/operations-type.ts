@@ -47,6 +47,7 @@ import type {
   Page,
   PageRequest,
   PauseRequest,
+  StepOutput,
   Workers,
 } from './types.ts'
 import { type Redrive, type RedrivePlan, type RedriveRequest } from '@litebus/redrive'
@@ -80,6 +81,15 @@ export interface Operations
    * @throws InvalidOperationError with `hideErrorTexts`.
    */
   stepValues(id: string): Promise<readonly { readonly step: string; readonly text: string }[]>
+  /**
+   * Reads the output of one step of a job from its start, in pages of about 64 KiB. For a plain job, leave out `step`. This is payload.
+   *
+   * @throws InvalidOperationError with `hideErrorTexts`.
+   */
+  output(
+    id: string,
+    request?: { readonly step?: string | undefined; readonly after?: string | undefined },
+  ): Promise<StepOutput & { readonly next?: string }>
   /** Lists the blocked ordering keys of inbox and outbox. */
   blockedKeys(page?: PageRequest & KeyCriteria): Promise<Page<BlockedKey>>
   /** Lists the running buses and the handler groups. */

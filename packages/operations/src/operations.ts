@@ -22,6 +22,7 @@ import { createReplayOperations } from './replay/replay.ts'
 import { createSagaOperations } from './sagas.ts'
 import { countMessages, listMessages } from './selection/select-messages.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
+import { readOutputPage } from './output.ts'
 import { readOverview } from './overview.ts'
 import { readPayload, withPayloads } from './payload.ts'
 import { createListQueries } from './selection/list-queries.ts'
@@ -49,14 +50,15 @@ function operationsOf(context: Context): Operations {
   const { store, work } = context
   const axisOf = (axis: Axis): Axis => readRequest('activity', { axis }).axis
   const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
+  const actions = createActions(context)
   return {
     ...createDeadLetters(context),
-    ...createActions(context),
+    ...actions,
     ...createListQueries(context),
     ...createSendQueries(context),
     ...createErasure(context.partitioned?.with({ only: undefined }) ?? context),
-    ...createReplayOperations(context),
-    ...createLimitOperations(context),
+    ...createReplayOperations(context, actions),
+    ...createLimitOperations(context, actions),
     ...createSagaOperations(context),
     auditTrail: (page) => readAudit(context, page),
     stalls: () => stallsOf(context),
@@ -107,6 +109,7 @@ function operationsOf(context: Context): Operations {
     message: async (axis, id) => explainMessage(context, axis, idOf(axis, id)),
     payload: async (axis, id) => readPayload(context, axis, idOf(axis, id)),
     stepValues: async (id) => readStepValues(context, idOf('inbox', id)),
+    output: async (id, request = {}) => readOutputPage(context, idOf('inbox', id), request),
     acknowledge: (request) => acknowledge(context, request),
     async blockedKeys(page = {}) {
       const lists = listsOfAxes((axis, range) => store.blockedKeys(axis, range))

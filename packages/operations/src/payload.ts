@@ -3,8 +3,9 @@ import type { Axis } from '@litebus/core/adapter'
 import { isUuid, createContractRegistry } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import { lacksPayloads } from './hidden-errors.ts'
-import { readJobRecord, readOutput } from './inbox-reads.ts'
+import { readJobRecord } from './inbox-reads.ts'
 import type { Context } from './options.ts'
+import { readNewestOutput } from './output.ts'
 import type { MessagePayload } from './types.ts'
 import { type ExplainedMessage } from './service-types.ts'
 
@@ -26,7 +27,15 @@ export async function readPayload(
     ...(progress && { progress }),
     ...(result && { result }),
   })
-  return hasOutput === true ? { ...payload, ...(await readOutput(context, id)) } : payload
+  if (hasOutput !== true) return payload
+  const output = await readNewestOutput(context, id)
+  return 'steps' in output
+    ? { ...payload, output }
+    : {
+        ...payload,
+        decryptionError: output.message,
+        encryptedParts: [...(payload.encryptedParts ?? []), 'output'],
+      }
 }
 
 /** Decrypts the parts of a payload. A part that cannot be decrypted stays as it is stored. */
@@ -45,11 +54,13 @@ async function decryptPayload(
         : (await cipher.decryptMessage({ contractName, contractVersion, body }))?.body
     Object.assign(payload, { [name]: clear ?? body })
   }
-  const parts = await Promise.allSettled(
-    (['body', 'originalBody', 'progress', 'result'] as const).map(decrypt),
-  )
+  const names = ['body', 'originalBody', 'progress', 'result'] as const
+  const parts = await Promise.allSettled(names.map(decrypt))
   const failed = parts.find((part) => part.status === 'rejected')
-  return failed === undefined ? payload : { ...payload, decryptionError: (failed.reason as Error).message }
+  const encryptedParts = names.filter((_, index) => parts[index]?.status === 'rejected')
+  return failed === undefined
+    ? payload
+    : { ...payload, decryptionError: (failed.reason as Error).message, encryptedParts }
 }
 
 /** Adds its decoded payload to each message of a list that has a readable one. */

@@ -11,6 +11,7 @@ import type { StepSummary } from './types.ts'
 import { readStepRecords } from './inbox-reads.ts'
 
 const maxSignals = 20
+const limitWait = 'waits for a limit'
 
 /**
  * The steps of a message, and its oldest signals that no step has received, in the order of their start and without their values.
@@ -25,9 +26,11 @@ export async function stepsOf(
   const steps = stored.filter(({ kind }) => kind !== 'correction')
   const children = await readChildren(context, steps)
   const refused = refusedCalls(steps)
+  const running = runningStepsOf(message, steps)
   const summaries = await Promise.all(
     steps.map(async (step) => ({
       ...summaryOf(step, message, children.get(step), await errorOf(context, step)),
+      ...(running.has(step.name) && asRunning(running.get(step.name))),
       ...(refused.has(step) && {
         text: 'refused after the cancellation, so it has not run; a cleanup needs mustFinish: true',
       }),
@@ -47,7 +50,7 @@ export async function stepsOf(
       state: 'unreceived',
       text: 'a signal that no step has received',
     })
-  summaries.push(...unstoredStep(context, message, steps))
+  summaries.push(...unstoredSteps(context, message, steps, running))
   return summaries.length === 0
     ? undefined
     : summaries.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
@@ -131,8 +134,7 @@ function openStateOf(
 ): Status {
   if (state === 'succeeded') return ['abandoned', 'abandoned']
   if (state === 'parked') return ['abandoned', 'stopped with its message']
-  if (state === 'leased' && current?.name === step.name && current.activity === 'running')
-    return ['running', 'running']
+  if (current?.name === step.name && current.activity === 'limit') return ['waiting', limitWait]
   return ['waiting', waitOf(step, children)]
 }
 
@@ -162,20 +164,60 @@ async function errorOf(
   return [name, message].filter(Boolean).join(': ')
 }
 
-/** A step has no record during its first attempt, or if its error has ended the run at once. It follows the last that has ended. */
-function unstoredStep(
-  { hideErrorTexts }: Context,
-  message: MessageSummary,
+/**
+ * The starts of the running attempts, by the names of their steps. A start is undefined if an instance of release 3.0 runs the
+ * job, which records only one name. The recorded list is not updated when an attempt ends, but the record of its step is.
+ */
+function runningStepsOf(
+  { state, step }: MessageSummary,
   steps: readonly StepRecord[],
+): ReadonlyMap<string, number | undefined> {
+  if (state !== 'leased' || step?.activity !== 'running') return new Map()
+  const starts = new Map<string, number | undefined>([[step.name, undefined]])
+  for (const { name, startedAt } of step.running ?? []) starts.set(name, startedAt)
+  for (const { name, endedAt, attemptLog } of steps)
+    if (endedAt !== undefined || (attemptLog?.at(-1)?.endedAt ?? -Infinity) > (starts.get(name) ?? Infinity))
+      starts.delete(name)
+  return starts
+}
+
+function asRunning(since: number | undefined): Pick<StepSummary, 'state' | 'text' | 'runningSince'> {
+  return { state: 'running', text: 'running', ...(since !== undefined && { runningSince: new Date(since) }) }
+}
+
+/**
+ * A step has no record during its first attempt, while it waits for a limit before that, or if its error has ended the run at
+ * once. If its start is unknown, it is placed after the last step that has ended.
+ */
+function unstoredSteps(
+  { hideErrorTexts }: Context,
+  { step, state, failures, createdAt }: MessageSummary,
+  steps: readonly StepRecord[],
+  running: ReadonlyMap<string, number | undefined>,
 ): StepSummary[] {
-  const { step, state, failures, createdAt } = message
-  if (step === undefined || steps.some(({ name }) => name === step.name)) return []
-  const since = Math.max(createdAt.getTime(), ...steps.map(({ startedAt, endedAt = startedAt }) => endedAt))
-  const summary = { name: step.name, kind: 'step', startedAt: new Date(since) } as const
-  if (step.activity === 'running' && state === 'leased')
-    return [{ ...summary, state: 'running', text: 'running' }]
+  const stored = new Set(steps.map(({ name }) => name))
+  const last = steps.reduce(
+    (most, { startedAt, endedAt = startedAt }) => Math.max(most, endedAt),
+    createdAt.getTime(),
+  )
+  const placed = (name: string, start?: number) =>
+    ({
+      name,
+      kind: 'step',
+      startedAt: new Date(start ?? last),
+      ...(start === undefined && { isStartUnknown: true }),
+    }) as const
+  if (running.size > 0)
+    return [...running].flatMap(([name, start]) =>
+      stored.has(name) ? [] : { ...placed(name, start), ...asRunning(start) },
+    )
+  if (step === undefined || stored.has(step.name)) return []
+  if (step.activity === 'limit' && state !== 'parked')
+    return [{ ...placed(step.name), state: 'waiting', text: limitWait }]
   const failure = failures.at(-1)
   if (step.activity !== 'failed' || failure === undefined) return []
   const error = hideErrorTexts === true ? undefined : failure.text
-  return [{ ...summary, state: 'failed', text: `failed with ${failure.code}`, ...(error && { error }) }]
+  return [
+    { ...placed(step.name), state: 'failed', text: `failed with ${failure.code}`, ...(error && { error }) },
+  ]
 }

@@ -156,6 +156,10 @@ export interface StepSummary {
   readonly stepId?: string
   /** When it began. */
   readonly startedAt: Date
+  /** Set if its start is not stored. `startedAt` is then the earliest time at which it can have begun. */
+  readonly isStartUnknown?: true
+  /** For a running step, the start of its current attempt. It is recorded within two seconds. */
+  readonly runningSince?: Date
   /** Absent while it waits. */
   readonly endedAt?: Date
   /** Its state in words, with what it waits for. */
@@ -182,6 +186,18 @@ export interface StepSummary {
   readonly hasValue?: boolean
 }
 
+/** Some consecutive values of the output of one step. */
+export interface StepOutput {
+  /** The name of the step, or the empty text in a plain job. */
+  readonly step: string
+  /** The values, as a JSON array. */
+  readonly values: string
+  /** Set if values among them could not be stored. */
+  readonly hasGap?: true
+  /** In `MessagePayload`: set if older values of this step are left out. */
+  readonly isCut?: true
+}
+
 /** The parts of a message that may contain personal data. */
 export interface MessagePayload {
   /** The stored bytes, decrypted. */
@@ -193,13 +209,12 @@ export interface MessagePayload {
   /** The result of a job, as JSON. */
   readonly result?: string
   /**
-   * The newest 256 KiB of a job's output, as a JSON array for each step. `hasGap` says that values of that step could not be
-   * stored, and `hasMore` that older values are left out.
+   * The newest 256 KiB of a job's output, with an entry for each step that has any. `hasMore` says that older values are left
+   * out. `Operations.output` reads those too.
    */
-  readonly output?: {
-    readonly steps: readonly { readonly step: string; readonly values: string; readonly hasGap?: true }[]
-    readonly hasMore: boolean
-  }
+  readonly output?: { readonly steps: readonly StepOutput[]; readonly hasMore: boolean }
+  /** The parts that are still encrypted, or in the case of `output` left out. `decryptionError` says why. */
+  readonly encryptedParts?: readonly ('body' | 'originalBody' | 'progress' | 'result' | 'output')[]
   /** Why a part is still encrypted. */
   readonly decryptionError?: string
   /** The application's headers. */
@@ -246,6 +261,8 @@ export interface AuditEntry {
   readonly redriveId?: string
   /** Number of dead letters that a redrive or purge has removed from their place. */
   readonly count?: number
+  /** How many of those were parents or child jobs of the selected ones; absent if none. */
+  readonly relatives?: number
 }
 
 /** A request to pause or resume handlers. */

@@ -1,6 +1,12 @@
 import type { Clock } from '@litebus/core'
 import type { Axis, Cohort, MessageSummary, OperationsStore } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup, summaryOf } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  createActionClaims,
+  defaultGroup,
+  summaryOf,
+  type ClaimRecord,
+} from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { MemoryInstances } from './instances.ts'
@@ -27,7 +33,17 @@ export function createMemoryOperations({
   const rowsOf = (axis: Axis): Row[] => [...axes[axis].state.byId.values()]
   const summarize = (axis: Axis, row: Row): MessageSummary =>
     summaryOf(axis, recordOf(row, clock.now()), row.message.body.byteLength)
+  const claims = new Map<string, ClaimRecord>()
   return {
+    claims: createActionClaims({
+      read: (id) => Promise.resolve(claims.get(id)),
+      change(id, rule) {
+        const { next, answer } = rule(claims.get(id), clock.now())
+        if (next === undefined) claims.delete(id)
+        else claims.set(id, next)
+        return Promise.resolve(answer)
+      },
+    }),
     find(axis, { text, by, idempotencyKeys = [] }, range) {
       const found = rowsOf(axis).filter(
         ({ message }) =>

@@ -249,7 +249,10 @@ describe('in code', () => {
   type Call = (more: object) => Promise<unknown>
   const calls: readonly (readonly [string, readonly string[], Call])[] = [
     ...Object.keys(actionPermissions)
-      .filter((action) => ![...ofOneObject, 'rerun', 'signal', 'send'].includes(action))
+      .filter(
+        (action) =>
+          ![...ofOneObject, 'rerun', 'signal', 'send', 'replay', 'setLimits', 'resetLimits'].includes(action),
+      )
       .map(
         (action) =>
           [

@@ -203,7 +203,9 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
     await billing.schedule(charge, { card: 'reminder' }, { key: 'order-6', afterMs: 86_400_000 })
     await search('order-6')
     await open('Move timer…')
-    await confirm({ to: '2020-01-01T00:00' })
+    await page.getByLabel('New time in UTC').fill('2020-01-01T00:00')
+    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Apply' }).click()])
+    await confirm()
     expect(await chargedUpTo('reminder')).toContain('reminder')
   })
 

@@ -73,6 +73,8 @@ async function move(
     terminal.err(
       `Each stage waits up to ${String(watchMs / 1000)} s for its messages to complete or fail again (--watch)`,
     )
+  const relativesBefore =
+    options.resume === undefined ? 0 : ((await tool.progressOf(plan.redriveId))?.relatives ?? 0)
   let movedInAll = 0
   const groups = new Map<string, GroupReport>()
   const stopReason = (next: RedrivePlan): string | undefined =>
@@ -103,7 +105,22 @@ async function move(
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
-  return tellResult(report, last, terminal, howToRepeat)
+  const hasRelatives = await tellRelatives(plan, tool, relativesBefore)
+  return tellResult(report, last, terminal, howToRepeat) && hasRelatives
+}
+
+/** Compares the parents and child jobs that were redriven with those of the plan. Returns whether none is missing. */
+async function tellRelatives(
+  { redriveId, revivedRelatives: planned = 0 }: RedrivePlan,
+  tool: OpenTool,
+  before: number,
+): Promise<boolean> {
+  const moved = planned === 0 ? 0 : ((await tool.progressOf(redriveId))?.relatives ?? 0) - before
+  if (moved >= planned) return true
+  tool.terminal.err(
+    `Only ${String(moved)} of the ${String(planned)} planned parents and child jobs were redriven. The others have moved on, or belong to a dead letter that has stayed: litebus dead-letters groups lists what is left`,
+  )
+  return false
 }
 
 /** Checks the id of `--resume`. Returns the redrive to continue, if any, and how many dead letters it has moved. */

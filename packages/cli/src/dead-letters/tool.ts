@@ -22,6 +22,8 @@ interface Progress {
   isPurge: boolean
   /** Dead letters that were redriven. */
   moved: number
+  /** Those of them that were parents or child jobs of the selected ones. */
+  relatives: number
 }
 
 /** One run of a `dead-letters` command. */
@@ -91,12 +93,13 @@ export async function openTool(command: LetterCommand, changes = false): Promise
     operations,
     async progressOf(redriveId) {
       let progress: Progress | undefined
-      for await (const { step, target } of audit.read({ redriveId })) {
-        progress ??= { isPurge: true, moved: 0 }
+      for await (const { step, target, isRelative } of audit.read({ redriveId })) {
+        progress ??= { isPurge: true, moved: 0, relatives: 0 }
         // The records of a purge have no target.
         if (target === undefined) continue
         progress.isPurge = false
         if (step === 'settled') progress.moved += 1
+        if (step === 'settled' && isRelative) progress.relatives += 1
       }
       return progress
     },

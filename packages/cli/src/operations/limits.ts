@@ -1,9 +1,10 @@
 import type { RateLimit } from '@litebus/core'
-import type { LimitPatch, LimitStatus } from '@litebus/operations'
-import { describeLimits } from '@litebus/operations/internal'
+import type { LimitAction, LimitPatch, LimitStatus } from '@litebus/operations'
+import { describeLimitChange, describeLimits } from '@litebus/operations/internal'
 import { json as toJson, table, type Column } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
+import { inSentences } from '../words.ts'
 import { timeOf, type Invocation } from './invocation.ts'
 import { untilConfirmed, type ControlOptions } from './workers.ts'
 import { actorOf, approvalOf } from '../confirmation.ts'
@@ -13,6 +14,7 @@ interface LimitOptions extends ControlOptions {
   readonly globalConcurrency?: string
   readonly rate?: string
   readonly burst?: number
+  readonly dryRun?: boolean
 }
 
 /** The columns that show the limits of a group, and who has overridden them. */
@@ -29,17 +31,42 @@ function overrideOf({ limitChange, pendingInstances = 0 }: LimitStatus): string 
 
 /** Overrides limits of a group, and returns whether all instances have confirmed it. */
 export async function setLimits(invocation: Invocation<LimitOptions>): Promise<boolean> {
-  const { operations, argument: group = '', options } = invocation
-  const patch = patchOf(options)
-  const approval = approvalOf(invocation, 'it tells other operators when they can reset the limits')
-  await operations.setLimits({ group, ...approval, ...patch })
-  return confirm(invocation)
+  const { argument: group = '', options } = invocation
+  return change(invocation, { action: 'setLimits', group, ...patchOf(options) }, () =>
+    approvalOf(invocation, 'it tells other operators when they can reset the limits'),
+  )
 }
 
 /** Returns a group to the limits in its code, and returns whether all instances have confirmed it. */
-export async function resetLimits(invocation: Invocation<ControlOptions>): Promise<boolean> {
-  const { operations, argument: group = '', options } = invocation
-  await operations.resetLimits({ group, actor: actorOf(invocation), reason: options.reason ?? 'none given' })
+export async function resetLimits(invocation: Invocation<LimitOptions>): Promise<boolean> {
+  const { argument: group = '', options } = invocation
+  return change(invocation, { action: 'resetLimits', group }, () => ({
+    actor: actorOf(invocation),
+    reason: options.reason ?? 'none given',
+  }))
+}
+
+/** Prints the plan of a change, and makes it unless this is a dry run. */
+async function change(
+  invocation: Invocation<LimitOptions>,
+  action: LimitAction,
+  approve: () => { actor: string; reason: string },
+): Promise<boolean> {
+  const { operations, terminal, json, options } = invocation
+  const approval = options.dryRun === true ? undefined : approve()
+  const plan = await operations.preview(action)
+  const text = (plan.limits ? describeLimitChange(plan.limits) : [])
+    .map(
+      ({ name, before, after }) =>
+        `${name}: ${before === after ? `${before}, unchanged` : `from ${before} to ${after}`}`,
+    )
+    .join('\n')
+  if (approval === undefined) {
+    terminal.out(json ? toJson(inSentences(plan)) : text)
+    return true
+  }
+  if (!json) terminal.err(text)
+  await operations.act(action, { ...plan.bounds, ...approval })
   return confirm(invocation)
 }
 

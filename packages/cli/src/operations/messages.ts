@@ -7,7 +7,7 @@ import type {
   PageRequest,
   KeyCriteria,
 } from '@litebus/operations'
-import { dashed, failuresOf, nameOfEntry } from '@litebus/operations/internal'
+import { dashed, destinationOf, failuresOf, nameOfEntry } from '@litebus/operations/internal'
 import { commandLine } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -139,7 +139,9 @@ export async function show(
 }
 
 function describe(shown: Shown, terminal: Terminal): string {
-  const { message, job, rerun, timing, reason, causedBy, caused, commands } = shown
+  const { message, job, rerun, reason, causedBy, caused, commands } = shown
+  // A store times only the last run, and a job with steps can have many.
+  const timing = shown.steps === undefined ? shown.timing : undefined
   const { actions = [], headers = {} } = shown
   const state = job?.isCancelled === true ? 'cancelled' : stateOf(message)
   const fields = {
@@ -147,6 +149,7 @@ function describe(shown: Shown, terminal: Terminal): string {
     place: placeOf(message),
     contract: `${message.contractName} version ${String(message.contractVersion)}`,
     state: shown.isCleaningUp === true ? `cancelled, and cleaning up (${state})` : state,
+    'goes to': destinationOf(message),
     waited: timing && ageOf(timing.waitMs),
     'run time': timing && ageOf(timing.runMs),
     attempts: timing && String(timing.attempts),

@@ -71,15 +71,24 @@ export async function perform(
   terminal.err(intent)
   const approval = approvalOf(invocation)
   await confirmCount(invocation, limit, options.upTo === undefined ? 'confirm' : 'confirm up to that many')
-  const result = await operations.act(refined, { ...bounds, ...approval, limit })
+  const result = await operations.act(refined, {
+    ...bounds,
+    ...approval,
+    limit,
+    // The relatives of a part of the plan are unknown.
+    relatives: count < plan.count ? undefined : bounds.relatives,
+  })
   const missed = Math.max(0, count - result.count)
+  // With `--up-to`, the limit may be above the plan, so this command compares the selected messages itself.
+  const unfinished = result.unfinished?.filter(({ code }) => code !== 'movedOn' || missed > 0) ?? []
   terminal.out(
     json
-      ? toJson(inSentences({ ...result, missed }))
+      ? toJson(inSentences({ ...result, missed, unfinished }))
       : describeEffects(name, result.effects, { isPlan: false }).join(' '),
   )
   if (missed > 0)
     terminal.err(`${countedFor(name, missed)} no longer matched. ${adviceOnMissed(action.action, options)}`)
+  for (const note of unfinished) if (note.code !== 'movedOn') terminal.err(plain(said(note)))
   return { plan, count: result.count, isComplete: hasAllIds && count === plan.count, hasAllIds }
 }
 

@@ -59,7 +59,8 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
       return [plan('unsubscribe', contractName, { group }), plan('cancel', id)]
     case 'retry':
     case 'delayed': {
-      const isBackoff = reason.code === 'retry' || step?.activity === 'retry'
+      const isBackoff =
+        reason.code === 'retry' || step?.activity === 'retry' || step?.activity === 'postponed'
       const runNow = isBackoff ? command('run-now', id, { outbox, reason: 'TEXT' }) : plan('run-now', id)
       return [
         ...newSignalFor(item, scope),

@@ -6,7 +6,10 @@ import { stateOf } from './message-columns.ts'
 
 const columns: readonly Column<StepSummary>[] = [
   { title: 'step', value: ({ name }) => name },
-  { title: 'started', value: ({ startedAt }) => timeOf(startedAt) },
+  {
+    title: 'started',
+    value: ({ startedAt, isStartUnknown }) => timeOf(isStartUnknown ? undefined : startedAt),
+  },
   { title: 'ended', value: ({ endedAt }) => timeOf(endedAt) },
   { title: 'state', value: ({ text }) => text },
   { title: 'waits for', value: ({ waitsFor = '-' }) => waitsFor },

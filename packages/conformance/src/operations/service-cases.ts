@@ -41,6 +41,31 @@ export const serviceCases: readonly OperationsCase[] = [
     },
   },
   {
+    concern: 'actions',
+    title: 'binds an action id to its fields, and gives the turn to one call at a time',
+    async run({ operations: { claims }, pass }) {
+      const first = { actionId: uuidV7(), fields: 'may', owner: 'first' }
+      const [second, other] = [
+        { ...first, owner: 'second' },
+        { ...first, owner: 'third', fields: 'june' },
+      ]
+      const effects = { limited: { selected: 1, relatives: 0 } }
+      deepStrictEqual(await claims.claim(other, 600_000), 'new')
+      await claims.release(other, { isUnused: true })
+      const answers = await Promise.all([first, second].map((one) => claims.claim(one, 600_000)))
+      deepStrictEqual(answers.toSorted(), ['busy', 'new'])
+      const [winner, loser] = answers[0] === 'new' ? [first, second] : [second, first]
+      deepStrictEqual(await claims.claim(winner, 1), 'known')
+      await pass(20)
+      deepStrictEqual(await claims.claim(loser, 600_000), 'known')
+      await claims.release(winner, { isUnused: true })
+      deepStrictEqual(await claims.claim(winner, 600_000), 'busy')
+      await claims.release(loser, { effects })
+      deepStrictEqual(await claims.claim(other, 600_000), 'otherFields')
+      deepStrictEqual(await claims.effectsOf(first.actionId), effects)
+    },
+  },
+  {
     concern: 'instances',
     title: 'lists the instances that have neither expired nor withdrawn',
     async run({ instances, operations, pass }) {

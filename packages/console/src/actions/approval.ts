@@ -1,18 +1,23 @@
 /* The URL of a confirmation has the bounds of its plan, so any replica can perform it, and a repeated submit only finishes it. */
-import type { ActionApproval, ActionPlan, Bounds } from '@litebus/operations'
+import {
+  actionPermissions,
+  type Action,
+  type ActionApproval,
+  type ActionPlan,
+  type Bounds,
+} from '@litebus/operations'
 import { totalOf } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { signatureOf } from '../http/form.ts'
 import { countField, currentUrl, reasonField } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import type { Visit } from '../visit.ts'
-import { permissionsFor, type ActionName } from './catalog.ts'
 
-type Name = ActionName | 'signal'
+type Name = Action['action']
 
 /** Whether the user has to type the number of all messages that change. */
 function needsCount(name: Name, total: number): boolean {
-  return total > 1 || name === 'redrive' || permissionsFor(name).includes('purge')
+  return total > 1 || name === 'redrive' || name === 'replay' || actionPermissions[name] === 'purge'
 }
 
 /** @throws HttpError if the guard refuses the database role of the console. */
@@ -57,6 +62,7 @@ export function approvalOf(name: Name, visit: Visit, form: URLSearchParams): Act
     throw new HttpError(400, `Type ${total}, the count of the preview, to confirm. Nothing was changed.`)
   return {
     ...{ ...signature, actionId, limit: Number(limit), storedBy },
+    relatives: Math.max(0, Number(total) - Number(limit)),
     states: states?.split(',').filter(Boolean) as Bounds['states'],
   }
 }

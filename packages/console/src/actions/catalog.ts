@@ -1,8 +1,12 @@
 import { actionPermissions, type Action, type ChoiceName } from '@litebus/operations'
 import type { Permissions } from '../http/access.ts'
 
+/** These are planned on pages of their own, which begin with a form. */
+export const ownPages = ['replay', 'setLimits', 'resetLimits'] as const
+type OwnPage = (typeof ownPages)[number]
+
 /** The name of an action with a plan page, which is also that of its route. */
-export type ActionName = Exclude<Action['action'], 'signal' | 'send'>
+export type ActionName = Exclude<Action['action'], 'signal' | 'send' | OwnPage>
 
 interface Entry {
   readonly label: string
@@ -51,7 +55,7 @@ export function permissionsFor(name: ActionName | 'signal'): Permissions {
 }
 
 /** The name of an audited action. The console lists erasures, but does not offer them. */
-export function labelOf(action: Action['action'] | 'erase'): string {
+export function labelOf(action: Exclude<Action['action'], OwnPage> | 'erase'): string {
   if (action === 'send') return 'Send'
   if (action === 'signal') return 'Signal'
   return action === 'erase' ? 'Erase' : catalog[action].label

@@ -1,12 +1,13 @@
 import type { Action } from '@litebus/operations'
-import { choices, countedFor, describePlan } from '@litebus/operations/internal'
+import { choices, countedFor, describePlan, totalOf } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
-import { actionForm, card, inputField, notice, urlOf } from '../ui/components.ts'
+import { actionForm, card, detail, notice, urlOf } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
-import { formatCount, formatTime } from '../ui/format.ts'
+import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import {
+  parameterForm,
   planCard,
   planLayout,
   choiceRows,
@@ -28,21 +29,25 @@ import { causeTable } from '../pages/dead-letters.ts'
 import { deadLettersOf, startRedrive } from '../redrive/progress.ts'
 
 type Name = Exclude<ActionName, 'correct'>
-type Request = Exclude<Action, { action: 'correct' | 'signal' | 'send' }>
+type Request = Exclude<Action, { action: Exclude<Action['action'], Name> }>
 
 /** Shows what an action would do, with the form that confirms it. */
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
-  const { operations, query, now } = visit
+  const { operations, query } = visit
   const { label, appliesTo, isDestructive, switches = [] } = catalog[name]
-  const request = requestOf(name, query, () => new Date(now))
+  if (name === 'moveTimer' && !query.get('to')) return timeChoicePage(visit)
+  const request = requestOf(name, query)
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   if (ofStep?.fromStep === unchosenStep) return stepChoicePage(visit)
   const plan = await operations.preview(request)
   const { count, omitted, notes, refusal, causes = [] } = plan
   const isEmpty = count === 0 && appliesTo !== undefined
+  const relatives = totalOf(plan.effects) - count
   // A bare "Cancel" would read as leaving the form.
   const submit =
-    name === 'cancel' || name === 'redrive' ? `${label} ${countedFor(name, count, formatCount)}` : label
+    name === 'cancel' || name === 'redrive'
+      ? `${label} ${countedFor(name, count, formatCount)}${relatives > 0 ? ` and ${counted(relatives, 'relative')}` : ''}`
+      : label
   return {
     heading: ofStep ? 'Rerun from a step' : name === 'redrive' ? 'Plan a redrive' : label,
     ...(name === 'redrive' && { section: 'dead-letters' }),
@@ -52,6 +57,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
           describePlan(ofStep ? 'rerunFromStep' : name, plan, formatCount),
           {
             ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
+            'New time': name === 'moveTimer' ? timeForm(visit) : undefined,
             ...choiceRows(visit, plan.choices, switches),
             ...(name === 'rerun' && rerunChoices(visit, plan)),
           },
@@ -63,7 +69,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
             !refusal &&
             notice('info', `This action applies only to ${appliesTo}.`),
         ),
-        causes.length > 0 && card('Causes', causeTable(visit, causes, { withActions: false })),
+        causes.length > 0 && card('Causes', causeTable(visit, causes, { within: deadLettersOf(query) })),
         ofStep && plannedSteps(visit, ofStep, plan.steps ?? []),
         await selectedCard(visit, readSelection(query), plan.unmatchedIds),
       ],
@@ -72,7 +78,6 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
         actionForm(
           confirmationUrl(visit, plan),
           { label: submit, isDestructive },
-          name === 'moveTimer' && timeField(now),
           approvalFields(name, visit, plan),
         ),
     ),
@@ -83,24 +88,28 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
 export async function confirmAction(name: Name, visit: Visit, form: URLSearchParams): Promise<string> {
   const { operations, query } = visit
   const approval = approvalOf(name, visit, form)
-  const request = requestOf(name, query, () => timeOf(form))
+  const request = requestOf(name, query)
   if (request.action === 'redrive') return startRedrive(visit, request, approval)
   const { axis, ids } = readSelection(query)
   const result = await operations.act(request, approval)
   if (result.count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
+  const shown = {
+    ...resultQuery(name, result, approval),
+    due: 'to' in request ? request.to.toISOString() : undefined,
+  }
   return ids?.length === 1 && name !== 'purge'
-    ? urlOf('message', { axis, id: ids[0], ...resultQuery(name, result) })
-    : urlOf('audit', resultQuery(name, result))
+    ? urlOf('message', { axis, id: ids[0], ...shown })
+    : urlOf('audit', shown)
 }
 
-function requestOf(action: Name, query: URLSearchParams, time: () => Date): Request {
+function requestOf(action: Name, query: URLSearchParams): Request {
   const { contract = '', key = '', group = '', name = '', saga = '', tenant } = Object.fromEntries(query)
   const chosen = (catalog[action].switches ?? []).reduce(
     (fields, one) => (isChosen(query, one) ? { ...fields, ...choices[one] } : fields),
     {},
   )
-  if (action === 'moveTimer') return { action, contract, key, tenant, to: time() }
+  if (action === 'moveTimer') return { action, contract, key, tenant, to: timeOf(query) }
   if (action === 'cancelTimer') return { action, contract, key, tenant }
   if (action === 'endSaga') return { action, saga, key, tenant }
   if (action === 'runSchedule') return { action, name, ...chosen }
@@ -121,7 +130,22 @@ function subjectOf(request: Request): PlanRows {
   return { Selection: selectionRow({ ...selection, state }) }
 }
 
-function timeField(now: number): Content {
-  const hint = `It is now ${formatTime(new Date(now))}. With an earlier time, the timer fires at once.`
-  return inputField('New time in UTC', { type: 'datetime-local', name: 'to', step: 1, required: true }, hint)
+/** The new time of a timer is a part of its plan, so it is chosen first. */
+function timeChoicePage(visit: Visit): View {
+  const subject = subjectOf(requestOf('cancelTimer', visit.query))
+  return {
+    heading: catalog.moveTimer.label,
+    content: planCard(
+      'Choose the new time to see the plan.',
+      { ...subject, 'New time': timeForm(visit) },
+      [],
+    ),
+  }
+}
+
+function timeForm(visit: Visit): Content {
+  return [
+    parameterForm(visit, 'to', 'New time in UTC', 'datetime-local'),
+    detail(`In UTC. It is now ${formatTime(new Date(visit.now))}.`),
+  ]
 }

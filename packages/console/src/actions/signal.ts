@@ -115,7 +115,7 @@ export async function confirmSignals(visit: Visit, form: URLSearchParams): Promi
   const result = await send(visit, request, approval)
   if (result.count === 0)
     throw new HttpError(409, 'These workflows have the signal already, or have ended. Nothing was changed.')
-  return urlOf('audit', resultQuery('signal', result))
+  return urlOf('audit', resultQuery('signal', result, approval))
 }
 
 function send(

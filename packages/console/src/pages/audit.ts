@@ -95,7 +95,7 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
   if (entry.action === 'acknowledge') return entry.name
   if ('override' in entry) return [scopeOf(entry.group), detail(describeLimits(entry.override))]
   if (!('redriveId' in entry)) return scopeOf(entry.group)
-  const { action, redriveId, count = 0 } = entry
+  const { action, redriveId, count = 0, relatives = 0 } = entry
   if ('sentContract' in entry)
     return [
       entry.sentContract,
@@ -106,9 +106,10 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
       ),
     ]
   const url = runs.get(redriveId)?.url
-  const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
+  const label = counted(count - relatives, action === 'replay' ? 'message' : 'dead letter')
   return [
     url === undefined ? label : link(url, label),
+    relatives > 0 && detail(`Parents and child jobs that were redriven too: ${formatCount(relatives)}.`),
     entry.subject && detail(entry.subject),
     detail(tag('code', redriveId)),
   ]

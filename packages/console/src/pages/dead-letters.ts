@@ -1,4 +1,5 @@
 import { cancelledByOperator } from '@litebus/core/internal'
+import type { MessageSelection } from '@litebus/operations'
 import { collect, sumOf } from '@litebus/operations/internal'
 import type { DeadLetterGroup } from '@litebus/redrive'
 import { selectionUrl, storeOf } from '../actions/selection.ts'
@@ -34,7 +35,7 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
     content: [
       card(
         `${counted(failed, 'dead letter')}${cancelled > 0 ? ` and ${counted(cancelled, 'cancelled message')}` : ''} by cause`,
-        causeTable(visit, items, { withActions: true }),
+        causeTable(visit, items, {}),
         pager(visit, next),
       ),
       detail(
@@ -46,19 +47,25 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
   }
 }
 
+/** In a plan, `within` is its selection, and the table offers no actions. */
 export function causeTable(
   visit: Visit,
   groups: readonly DeadLetterGroup[],
-  { withActions }: { withActions: boolean },
+  { within }: { readonly within?: MessageSelection },
 ): Content {
+  const withActions = within === undefined
   const to = (page: string, { place, groupId }: DeadLetterGroup): string =>
-    selectionUrl(page, { axis: storeOf(place), state: 'parked', cause: groupId })
+    selectionUrl(page, { state: 'parked', ...within, axis: storeOf(place), cause: groupId })
   return [
     table(groups.slice(0, pageSize), 'No dead letters.', {
       Cause: (group) => [
         link(to('messages', group), tag('code', group.failure.code)),
         group.errors?.map(({ text, count }) => detail(`${formatCount(count)} × ${text}`)) ??
           detail(group.errorText),
+        group.redrives > 0 &&
+          detail(
+            `This cause has had ${counted(group.redrives, 'earlier redrive')}, possibly of other messages.`,
+          ),
       ],
       Contract: ({ contract, place, handlerGroup }) => [
         contract,
@@ -67,8 +74,6 @@ export function causeTable(
       Count: ({ count }) => count,
       Oldest: ({ oldest }) => relativeTime(oldest, visit),
       Newest: ({ newest }) => relativeTime(newest, visit),
-      // In a plan, this would read as the redrives of the selected messages.
-      ...(withActions && { Redrives: ({ redrives }: DeadLetterGroup) => redrives }),
       Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
     }),
     groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),

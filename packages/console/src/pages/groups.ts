@@ -1,8 +1,10 @@
 import type { GroupOverview, MessageSelection } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
+import { resultNotice } from '../actions/result.ts'
 import { selectionUrl, storeOf } from '../actions/selection.ts'
 import {
   badge,
+  button,
   buttons,
   card,
   choices,
@@ -17,18 +19,25 @@ import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatDuration, formatElapsed, formatEstimate } from '../ui/format.ts'
 import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
-import { changeLink } from './pause.ts'
+import { endHoldLink } from './pause.ts'
 import { groupState, pauseLink } from './workers.ts'
 
 export async function groupsPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
-  const groups = await visit.operations.groups(axis)
+  const only = visit.query.get('group')
+  const groups = (await visit.operations.groups(axis)).filter(({ group }) => group === (only ?? group))
   const { items, next } = slicePage(visit, groups)
   return {
     heading: 'Groups',
     refreshMs: 3 * refreshMs,
-    tools: choices(visit, 'axis', axis, ['inbox', 'outbox']),
-    content: card(counted(groups.length, 'group'), groupTable(items, axis, visit), pager(visit, next)),
+    tools:
+      only === null
+        ? choices(visit, 'axis', axis, ['inbox', 'outbox'])
+        : button(urlOf('groups', { axis }), 'All groups'),
+    content: [
+      await resultNotice(visit),
+      card(counted(groups.length, 'group'), groupTable(items, axis, visit), pager(visit, next)),
+    ],
   }
 }
 
@@ -65,7 +74,9 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
     ],
     Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs, isEstimate, waitingSteps }) => [
       list({ group, state: 'awaiting' }, `${formatEstimate(awaiting, isEstimate)} waiting`),
-      waitingSteps !== undefined && detail(`${counted(waitingSteps, 'step')} waiting`),
+      waitingSteps !== undefined &&
+        // Their workflows can be in any group.
+        detail(list({ why: 'limited' }, `${counted(waitingSteps, 'step')} waiting`)),
       leased > 0 && detail(list({ group, state: 'leased' }, `${formatEstimate(leased, isEstimate)} running`)),
       retryScheduled > 0 &&
         detail(
@@ -102,7 +113,7 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
       axis === 'inbox' &&
       buttons(
         pauseLink(visit, one),
-        one.heldUntil && !one.pause && changeLink(visit, 'resume', one.group, 'End the hold…'),
+        one.heldUntil && !one.pause && endHoldLink(visit, one.group),
         limitLinks(visit, one.group, one),
       ),
   })

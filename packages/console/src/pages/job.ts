@@ -1,7 +1,7 @@
 import type { MessageDetails } from '@litebus/operations'
 import { card, link, notice, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { stepOutput } from '../ui/output.ts'
+import { outputEnd, outputHeading } from '../ui/output.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import type { Visit } from '../visit.ts'
 
@@ -24,7 +24,15 @@ export async function jobSection(
     )
   if (!visit.access.permissions.includes('payloads'))
     return notice('info', 'Its progress, output and result need the permission for payloads.')
-  const { progress, result, output } = (await visit.operations.payload(axis, id)) ?? {}
+  const {
+    progress,
+    result,
+    output,
+    encryptedParts = [],
+    decryptionError = '',
+  } = (await visit.operations.payload(axis, id)) ?? {}
+  const closed = (heading: string): Content =>
+    card(heading, notice('warning', `It cannot be decrypted: ${decryptionError}.`))
   const shown = (heading: string, text: string | undefined): Content =>
     text &&
     card(
@@ -33,9 +41,11 @@ export async function jobSection(
       Buffer.byteLength(text) > maxPayloadBytes && notice('info', 'Only its start is shown.'),
     )
   return [
-    shown('Progress', progress),
-    output?.steps.map((one) => card(one.step === '' ? 'Output' : `Output of ${one.step}`, stepOutput(one))),
-    output?.hasMore === true ? notice('info', 'Only the newest part of the output is shown.') : undefined,
-    shown('Result', result),
+    encryptedParts.includes('progress') ? closed('Progress') : shown('Progress', progress),
+    encryptedParts.includes('output') && closed('Output'),
+    output?.steps.map((one) =>
+      card(outputHeading(one.step), outputEnd(one, urlOf('output', { id, step: one.step }))),
+    ),
+    encryptedParts.includes('result') ? closed('Result') : shown('Result', result),
   ]
 }

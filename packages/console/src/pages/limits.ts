@@ -1,7 +1,8 @@
-import type { LimitOverride, LimitPatch, LimitRequest, LimitStatus } from '@litebus/operations'
-import { describeLimits } from '@litebus/operations/internal'
-import { HttpError } from '../http/errors.ts'
-import { signatureOf } from '../http/form.ts'
+import type { ActionPlan, LimitAction, LimitPatch, LimitStatus } from '@litebus/operations'
+import { describeLimitChange, describeLimits } from '@litebus/operations/internal'
+import { approvalFields, approvalOf, confirmationUrl } from '../actions/approval.ts'
+import { resultQuery } from '../actions/result.ts'
+import { HttpError, messageOf, statusOf } from '../http/errors.ts'
 import {
   actionForm,
   actionLink,
@@ -10,13 +11,15 @@ import {
   card,
   detail,
   facts,
+  hiddenField,
   inputField,
-  reasonField,
+  notice,
   relativeTime,
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
+import { planCard, planLayout } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
 
@@ -29,6 +32,8 @@ const labels = {
 }
 
 type Field = keyof typeof labels
+
+const fields = Object.keys(labels) as Field[]
 
 /** The limits of a group, and who has overridden them. */
 export function limitFacts(
@@ -56,83 +61,104 @@ export function limitLinks(visit: Visit, group: string, { limitChange }: LimitSt
   ]
 }
 
-export function limitsPage(visit: Visit): Promise<View> {
-  return formPage(visit, 'Change limits', (group, { concurrency, globalConcurrency, rateLimit }) => {
-    const rate = rateLimit === false ? undefined : rateLimit
-    return [
-      tag(
-        'p',
-        'All instances apply these limits within a few seconds, and keep them after a restart. Running handlers finish. An empty field keeps the value in the code.',
-      ),
-      actionForm(
-        urlOf('limits', { group }),
-        'Change limits',
-        field('concurrency', concurrency),
-        field('globalConcurrency', globalConcurrency, 'A number, or “none” for no limit.'),
-        field('max', rateLimit && rateLimit.max, 'In all instances. A number, or “none” for no limit.'),
-        field('seconds', secondsOf(rateLimit)),
-        field('burst', rate?.burst, 'Starts at once after an idle time. If empty, those of 100 ms.'),
-        reasonField(visit),
-      ),
-    ]
-  })
-}
-
-/** The period with which the form begins. */
-function secondsOf(rate: LimitOverride['rateLimit']): number {
-  return rate ? rate.perMs / 1000 : 1
-}
-
-export function resetLimitsPage(visit: Visit): Promise<View> {
-  return formPage(visit, 'Reset limits', (group) => [
-    tag('p', 'All instances return to the limits in their code within a few seconds.'),
-    actionForm(urlOf('reset-limits', { group }), 'Reset limits', reasonField(visit)),
-  ])
-}
-
-async function formPage(
-  visit: Visit,
-  heading: string,
-  form: (group: string, override: LimitOverride) => Content,
-): Promise<View> {
-  const group = visit.query.get('group') ?? ''
-  const status = await visit.operations.limits(group)
+/** Asks for new limits, and then shows their plan with the form that confirms it. */
+export async function limitsPage(visit: Visit): Promise<View> {
+  const { query, operations } = visit
+  const status = await operations.limits(groupOf(visit))
+  const planned = async (): Promise<Content> => {
+    const change = changeOf(visit)
+    const seconds = query.get('seconds')?.trim()
+    if (change.rateLimit === null && seconds && Number(seconds) !== secondsOf(status))
+      throw new HttpError(400, `A period applies only together with “${labels.max}”. Fill in both.`)
+    return planCards('Change limits', await operations.preview(change), visit)
+  }
+  const plan =
+    fields.some((name) => query.has(name)) &&
+    (await planned().catch((error: unknown) => {
+      if (statusOf(error) >= 500) throw error
+      return notice('bad', messageOf(error))
+    }))
   return {
-    heading,
+    heading: 'Change limits',
     section: 'groups',
-    content: card(
-      scopeOf(group),
-      facts(limitFacts(status, visit)),
-      form(group, status.limitChange?.override ?? {}),
-    ),
+    content: [
+      plan,
+      card(scopeOf(groupOf(visit)), facts(limitFacts(status, visit)), limitForm(visit, status)),
+    ],
   }
 }
 
-function field(name: Field, value: number | false | undefined, hint?: string): Content {
-  return inputField(labels[name], { name, value: value === false ? 'none' : value }, hint)
+/** The period of the override's rate, or else of the rate in the code. */
+function secondsOf({ limitChange, configuredLimits }: LimitStatus): number | undefined {
+  const rate = limitChange?.override?.rateLimit || configuredLimits?.rateLimit
+  return rate && rate.perMs / 1000
 }
 
-export async function changeLimits(visit: Visit, form: URLSearchParams): Promise<string> {
-  const request = requestOf(visit, form)
-  const patch = patchOf(form)
-  const { rateLimit } = (await visit.operations.limits(request.group)).limitChange?.override ?? {}
-  const seconds = form.get('seconds')?.trim()
-  if (patch.rateLimit === null && seconds && Number(seconds) !== secondsOf(rateLimit))
-    throw new HttpError(
-      400,
-      `A period applies only together with “${labels.max}”. Fill in both. Nothing was changed.`,
+/** It begins with the override. */
+function limitForm(visit: Visit, status: LimitStatus): Content {
+  const { limitChange, hasOnlySteps } = status
+  const { concurrency, globalConcurrency, rateLimit } = limitChange?.override ?? {}
+  const field = (name: Field, value: number | false | undefined, hint?: string): Content =>
+    inputField(
+      labels[name],
+      { name, value: visit.query.get(name) ?? (value === false ? 'none' : value) },
+      hint,
     )
-  await visit.operations.setLimits({ ...request, ...patch })
-  return urlOf('groups')
+  return tag(
+    'form.action',
+    hiddenField('page', 'limits'),
+    hiddenField('group', groupOf(visit)),
+    tag('p', 'An empty concurrency, or an empty number of starts, keeps the value in the code.'),
+    hasOnlySteps !== true && field('concurrency', concurrency),
+    field('globalConcurrency', globalConcurrency, 'A number, or “none” for no limit.'),
+    field('max', rateLimit && rateLimit.max, 'In all instances. A number, or “none” for no limit.'),
+    field('seconds', secondsOf(status)),
+    field(
+      'burst',
+      rateLimit ? rateLimit.burst : undefined,
+      'Starts at once after an idle time. If empty, those of 100 ms.',
+    ),
+    tag('button.primary', 'Show the plan'),
+  )
 }
 
-export async function resetLimits(visit: Visit, form: URLSearchParams): Promise<string> {
-  await visit.operations.resetLimits(requestOf(visit, form))
-  return urlOf('groups')
+export async function resetLimitsPage(visit: Visit): Promise<View> {
+  const plan = await visit.operations.preview({ action: 'resetLimits', group: groupOf(visit) })
+  return { heading: 'Reset limits', section: 'groups', content: planCards('Reset limits', plan, visit) }
 }
 
-function requestOf(visit: Visit, form: URLSearchParams): LimitRequest {
-  return { group: visit.query.get('group') ?? '', ...signatureOf(visit, form) }
+function planCards(label: string, plan: ActionPlan, visit: Visit): Content {
+  const subjects = { ...labels, rateLimit: 'Rate' }
+  const rows = (plan.limits ? describeLimitChange(plan.limits) : []).map(
+    ({ name, before, after }) =>
+      [
+        subjects[name],
+        before === after ? `${before}, unchanged` : ['from ', before, ' to ', tag('strong', after)],
+      ] as const,
+  )
+  return planLayout(
+    planCard(`The group “${groupOf(visit)}” would have these limits.`, Object.fromEntries(rows), plan.notes),
+    actionForm(confirmationUrl(visit, plan), label, approvalFields('setLimits', visit, plan)),
+  )
+}
+
+/** Changes or resets limits within the bounds of their plan. */
+export async function confirmLimits(
+  name: LimitAction['action'],
+  visit: Visit,
+  form: URLSearchParams,
+): Promise<string> {
+  const approval = approvalOf(name, visit, form)
+  const action = name === 'setLimits' ? changeOf(visit) : { action: name, group: groupOf(visit) }
+  return urlOf('groups', resultQuery(name, await visit.operations.act(action, approval)))
+}
+
+function groupOf({ query }: Visit): string {
+  return query.get('group') ?? ''
+}
+
+function changeOf(visit: Visit): Extract<LimitAction, { action: 'setLimits' }> {
+  return { action: 'setLimits', group: groupOf(visit), ...patchOf(visit.query) }
 }
 
 /** An empty field returns to the value in the code, and a missing one changes nothing. */
@@ -143,10 +169,7 @@ function patchOf(form: URLSearchParams): LimitPatch {
     // In many countries, 1.000 is a thousand.
     const pattern = name === 'seconds' ? /^(?![1-9]\d{0,2}\.\d{3}$)\d+(?:\.\d+)?$/u : /^\d+$/u
     if (pattern.test(text) && Number(text) > 0) return Number(text)
-    throw new HttpError(
-      400,
-      `Give a number above 0 for “${labels[name]}”, without thousands separators. Nothing was changed.`,
-    )
+    throw new HttpError(400, `Give a number above 0 for “${labels[name]}”, without thousands separators.`)
   }
   const optional = (name: Field): number | null | undefined => {
     if (!form.has(name)) return undefined

@@ -1,5 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
-import { failuresOf, nameOfEntry } from '@litebus/operations/internal'
+import { destinationOf, failuresOf, nameOfEntry } from '@litebus/operations/internal'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { messageActions, offer, readActions } from '../actions/links.ts'
@@ -8,6 +8,7 @@ import { HttpError } from '../http/errors.ts'
 import {
   badge,
   button,
+  buttons,
   card,
   detail,
   facts,
@@ -24,6 +25,7 @@ import { withReadableTimes } from '../ui/words.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
 import { messageLinks } from './message-links.ts'
+import { endHoldLink } from './pause.ts'
 import { offersPayloads, payloadSection } from './payload-slots.ts'
 import { stepsSection } from './steps.ts'
 import { storeOf } from '../actions/selection.ts'
@@ -84,6 +86,7 @@ export async function messagePage(visit: Visit): Promise<View> {
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
+          reason.limit && limitLinks(reason.limit, visit),
           reason.waitsFor && (await blocker(reason.waitsFor, visit)),
         ),
       offersPayloads(visit) && bytes !== undefined && payloadSection(message),
@@ -101,6 +104,13 @@ export async function messagePage(visit: Visit): Promise<View> {
   }
 }
 
+function limitLinks({ group, isHeld }: NonNullable<WaitReason['limit']>, visit: Visit): Content {
+  return buttons(
+    button(urlOf('groups', { group }), 'Show the group and its limits'),
+    isHeld && endHoldLink(visit, group),
+  )
+}
+
 async function blocker(message: MessageSummary, visit: Visit): Promise<Content> {
   const actionsOf = await readActions(visit, [message])
   return [
@@ -110,9 +120,13 @@ async function blocker(message: MessageSummary, visit: Visit): Promise<Content> 
 }
 
 function properties(details: MessageDetails): Content {
-  const { message, causedBy, isCleaningUp, timing, rerun, actions = [] } = details
+  const { message, causedBy, isCleaningUp, steps, rerun, actions = [] } = details
+  // A store times only the last run, and a job with steps can have many.
+  const timing = steps === undefined ? details.timing : undefined
+  const { createdAt, endedAt } = message
   return facts({
     Cancellation: isCleaningUp === true ? 'It is cancelled, and cleaning up.' : undefined,
+    Duration: steps && endedAt && formatElapsed(endedAt.getTime() - createdAt.getTime()),
     Waited: timing && formatElapsed(timing.waitMs),
     'Run time': timing && formatElapsed(timing.runMs),
     Attempts: timing?.attempts.toString(),
@@ -120,6 +134,7 @@ function properties(details: MessageDetails): Content {
     Store: message.axis,
     Version: String(message.contractVersion),
     'Handler group': message.axis === 'inbox' ? message.group : undefined,
+    'Goes to': destinationOf(message),
     Tenant: message.tenantId,
     Partition: message.partition,
     Priority: message.priority,
@@ -141,9 +156,20 @@ function properties(details: MessageDetails): Content {
   })
 }
 
+/**
+ * The time at which a message can run, if that is known. The stored due time does not tell: it is only that of the next check if
+ * the message is held or waits for a limit, a signal or children, and it passes without effect if something else is in the way.
+ */
+function nextRunOf({ message: { dueAt, step }, reason }: MessageDetails): Date | undefined {
+  if (reason?.code === 'retry') return dueAt
+  if (reason?.code !== 'delayed' || (reason.detail ?? reason.hold) !== undefined) return undefined
+  return ['limit', 'signal', 'children'].includes(step?.activity ?? '') ? undefined : (step?.until ?? dueAt)
+}
+
 function timeline(details: MessageDetails, visit: Visit): Content {
   const { message, job, redrives, actions = [], pastFailures = [] } = details
-  const { axis, createdAt, dueAt, endedAt, state } = message
+  const { axis, createdAt, endedAt, state } = message
+  const dueAt = nextRunOf(details)
   const events: { at: Date; tone: Tone; title: string; text?: string | undefined }[] = [
     { at: createdAt, tone: 'info', title: `Stored in the ${axis}` },
   ]

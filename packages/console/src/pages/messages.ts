@@ -1,4 +1,4 @@
-import { isUuid, contractScope, sendersKeyOf } from '@litebus/core/internal'
+import { isUuid, contractScope } from '@litebus/core/internal'
 import { describeNote, type MessageSelection } from '@litebus/operations'
 import { noteOnGaps, findNearby } from '@litebus/operations/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
@@ -12,7 +12,7 @@ import { stateLabel } from '../ui/messages.ts'
 import { requestedPage, type Redirect, type View, type Visit } from '../visit.ts'
 import { changeLink } from './pause.ts'
 import { offersPayloads, payloadStartCell, payloadStartSource } from './payload-slots.ts'
-import { stateTabs } from './state-tabs.ts'
+import { inTab, stateTabs } from './state-tabs.ts'
 import { findByShortId } from './short-ids.ts'
 
 const filters = [
@@ -54,13 +54,17 @@ const searched = [
   'error',
 ] as const
 
+/** Succeeded messages are too many to search by any other field unasked. */
+const indexed = ['orderingKey', 'correlationId', 'idempotencyKey', 'sourceId'] as const
+
 /** Lists a selection. It is counted exactly only on request, since that reads all its messages. */
 export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const { operations } = visit
   const page = visit.query.get('page') ?? 'messages'
   const selection = readSelection(visit.query)
   const text = visit.query.get('find')
-  if (text !== null) return { location: selectionUrl(page, await narrowed(selection, text.trim(), visit)) }
+  const found = text === null ? undefined : await narrowed(selection, text.trim(), visit)
+  if (found !== undefined) return { location: selectionUrl(page, found) }
   const by = dimensions.find((one) => one === visit.query.get('by'))
   const [listed, counts] = await Promise.all([
     operations.messages({ ...selection, ...requestedPage(visit) }),
@@ -76,6 +80,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const search = element('input', {
     type: 'search',
     name: 'find',
+    value: text ?? undefined,
     placeholder: 'Id, correlation id, contract, key, tenant or error',
     'aria-label': 'Search this list',
   })
@@ -99,6 +104,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
         }),
         tag('div.tabs', detail('Count by'), choices(visit, 'by', by, dimensions)),
       ),
+      text !== null && noMatchNotice(text.trim(), selection),
       counts,
       partialNotice(listed),
       items.length === 0
@@ -130,31 +136,48 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
 
 /**
  * Adds a text to a selection, as the first unused field in which a listed message has it. The result is a filter of the store, so it
- * selects all matches, however many there are. Without a match, it is the field in which a message in another state has the text.
+ * selects all matches, however many there are. Without a match in this list, it leads to the tab that has one. Undefined if none has.
  */
-async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
+async function narrowed(
+  selection: MessageSelection,
+  text: string,
+  visit: Visit,
+): Promise<MessageSelection | undefined> {
   if (text === '') return selection
   const { operations } = visit
   const byId = isUuid(text.toLowerCase()) ? [{ ids: [text.toLowerCase()] }] : []
-  for (const candidate of [
-    ...byId,
-    ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
-  ]) {
-    const { items } = await operations.messages({ ...selection, ...candidate, limit: 1 })
-    if (items.length > 0) return { ...selection, ...candidate }
+  const firstMatch = async (list: MessageSelection, fields: readonly (typeof searched)[number][]) => {
+    for (const candidate of [
+      ...byId,
+      ...fields.filter((field) => list[field] === undefined).map((field) => ({ [field]: text })),
+    ])
+      if ((await operations.messages({ ...list, ...candidate, limit: 1 })).items.length > 0)
+        return { ...list, ...candidate }
+    return undefined
   }
+  const own = await firstMatch(selection, searched)
+  if (own !== undefined) return own
   const [shown] = await findByShortId(visit, text, [selection])
   if (shown !== undefined) return { ...selection, ids: [shown.id] }
-  const other = (await operations.find(text, { allTenants: true })).items.find(
-    ({ axis }) => axis === selection.axis,
-  )
-  const values = other && {
-    correlationId: other.correlationId,
-    idempotencyKey: sendersKeyOf(other),
-    sourceId: other.sourceId,
+  for (const state of [undefined, 'parked', 'cancelled', 'succeeded'] as const) {
+    const list = inTab(selection, state && { state })
+    if (selectionUrl('', list) === selectionUrl('', selection)) continue
+    const other = await firstMatch(list, state === 'succeeded' ? indexed : searched)
+    if (other !== undefined) return other
   }
-  const [field] = Object.entries(values ?? {}).find(([, value]) => value === text) ?? []
-  return { ...selection, ...(field === undefined ? (byId[0] ?? { orderingKey: text }) : { [field]: text }) }
+  return undefined
+}
+
+function noMatchNotice(text: string, selection: MessageSelection): Content {
+  return notice(
+    'warning',
+    tag('strong', 'No message with these filters matches “', tag('bdi', text), '”. The list is unchanged.'),
+    selection.state !== 'succeeded' &&
+      tag(
+        'p',
+        'Succeeded messages were searched only by ids and keys. To search their other fields, use the tab Succeeded.',
+      ),
+  )
 }
 
 async function countLinks(

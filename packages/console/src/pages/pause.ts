@@ -27,8 +27,14 @@ const texts = {
   resume: {
     label: 'Resume',
     effect:
-      'Handlers start again within a few seconds. A pause of the service and a pause of a group are ended separately.',
+      'Handlers start again within a few seconds. A pause of the service and a pause of a group are ended separately. The holds that handlers or steps have asked for end too.',
   },
+}
+
+const ofHold = {
+  label: 'End the hold',
+  effect:
+    'This ends the hold of the group, and the holds of all its keys. Work starts again within a few seconds, although a provider may have asked for the wait. If the group is paused, it is resumed too.',
 }
 
 const ofContract = {
@@ -77,6 +83,11 @@ export function changeLink(visit: Visit, change: Change, group: string | undefin
   )
 }
 
+/** A link to the resume of a group, which ends its holds. */
+export function endHoldLink(visit: Visit, group: string): Content {
+  return actionLink(visit, urlOf('resume', { group, hold: 'on' }), `${ofHold.label}…`)
+}
+
 export function pauseNotice({ group, actor, reason, at, publishing }: ControlChange, visit: Visit): Content {
   return notice(
     'warning',
@@ -89,10 +100,11 @@ export function pauseNotice({ group, actor, reason, at, publishing }: ControlCha
 /** The form that confirms a pause or a resume. */
 export function pausePage(change: Change, visit: Visit): View {
   const group = permittedScope(visit)
-  const { label, effect } = texts[change]
+  const endsHold = change === 'resume' && visit.query.has('hold')
+  const { label, effect } = endsHold ? ofHold : texts[change]
   const publishing = publishingOf(change, visit)
   return {
-    heading: `${label} handlers`,
+    heading: endsHold ? label : `${label} handlers`,
     section: 'workers',
     content: card(
       scopeOf(group),

@@ -18,21 +18,24 @@ interface Tab {
 /** No further count starts after this time. */
 const budgetMs = 10_000
 
+/** The filters of a selection in the tab of a state, an outcome or an activity; by default in the tab of unfinished messages. */
+export function inTab(selection: MessageSelection, tab: MessageSelection = {}): MessageSelection {
+  return definedOptions<MessageSelection>({
+    ...selection,
+    ...{ state: undefined, outcome: undefined, why: undefined, activity: undefined },
+    // A time of success selects succeeded messages, whatever the tab.
+    ...(tab.state !== 'succeeded' && { handledFrom: undefined, handledBefore: undefined }),
+    // Only dead letters and cancelled messages have a cause.
+    ...(tab.state !== 'parked' && tab.outcome !== 'cancelled' && { cause: undefined }),
+    ...tab,
+  })
+}
+
 function tabsOf(selection: MessageSelection): Tab[] {
-  const stateless = { state: undefined, outcome: undefined, why: undefined, activity: undefined }
-  // A time of success selects succeeded messages, whatever the tab.
-  const timeless = { handledFrom: undefined, handledBefore: undefined }
-  const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Tab => ({
+  const tab = (label: string, isCurrent: boolean, filters?: MessageSelection): Tab => ({
     label,
     isCurrent,
-    selection: definedOptions<MessageSelection>({
-      ...selection,
-      ...stateless,
-      ...(filters.state !== 'succeeded' && timeless),
-      // Only dead letters and cancelled messages have a cause.
-      ...(filters.state !== 'parked' && filters.outcome !== 'cancelled' && { cause: undefined }),
-      ...filters,
-    }),
+    selection: inTab(selection, filters),
   })
   return [
     tab(

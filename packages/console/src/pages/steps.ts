@@ -99,12 +99,13 @@ function excerptOf(steps: readonly StepSummary[], { step }: MessageSummary): rea
 
 /** The whole step, and then its attempts. */
 function barsOf(
-  { kind, state = 'finished', startedAt, endedAt, attempts = [] }: StepSummary,
+  { kind, state = 'finished', startedAt, endedAt, attempts = [], isStartUnknown }: StepSummary,
   end: number,
 ): [Bar, ...Bar[]] {
   const isOver = state === 'failed' || state === 'unreceived'
   const last = endedAt ?? (isOver ? (attempts.at(-1)?.endedAt ?? startedAt) : end)
-  const from = startedAt.getTime()
+  // Only the end of such a bar is known.
+  const from = isStartUnknown ? Number(last) : startedAt.getTime()
   return [
     {
       from,
@@ -141,7 +142,7 @@ function stepRow(
   value: Content,
   links: readonly Content[],
 ): Content {
-  const { name, text, state = 'finished', stepId, error, attempts = [] } = step
+  const { name, text, state = 'finished', stepId, error, attempts = [], runningSince, isStartUnknown } = step
   const failures = attempts.flatMap(({ failureCode }) => failureCode ?? [])
   const bars = barsOf(step, end)
   return tag(
@@ -152,9 +153,17 @@ function stepRow(
       tag(
         state === 'failed' ? 'small.bad' : 'small',
         withReadableTimes(text),
-        ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
+        runningSince
+          ? ` for ${formatElapsed(Math.max(0, end - runningSince.getTime()))}, since ${formatTime(runningSince)}`
+          : !isStartUnknown && ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
       ),
-      failures.length > 0 && tag('small', 'Failed attempts: ', failures.join(', ')),
+      failures.length > 0 &&
+        tag(
+          'small',
+          'Failed attempts: ',
+          failures.join(', '),
+          state === 'finished' && '. Their texts are kept only until the step succeeds.',
+        ),
       stepId && tag('small', 'stepId ', tag('code', stepId)),
     ),
     trackOf(axis, bars),

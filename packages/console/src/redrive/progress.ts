@@ -6,6 +6,7 @@ import {
   type Bounds,
   type Effects,
   type MessageSelection,
+  type Note,
 } from '@litebus/operations'
 import { sumOf } from '@litebus/operations/internal'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
@@ -48,7 +49,11 @@ export async function startRedrive(
   approval: ActionApproval & Bounds,
 ): Promise<string> {
   const { actionId } = approval
-  const url = selectionUrl('progress', readSelection(query), { 'action-id': actionId })
+  const url = selectionUrl('progress', readSelection(query), {
+    'action-id': actionId,
+    limit: String(approval.limit),
+    relatives: String(approval.relatives ?? 0),
+  })
   // Another replica may have stopped it for a reason, such as a message that failed again.
   if (runs.get(actionId) === undefined && (await operations.effectsOf(actionId)) !== undefined) return url
   const { refusal, causes = [] } = await operations.preview(action)
@@ -116,23 +121,36 @@ async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
   const [moved, succeeded, advanced] = [total(run, 'moved'), total(run, 'completed'), total(run, 'advanced')]
   const pending = moved - succeeded - advanced - total(run, 'failedAgain')
   const earlier = (result?.count ?? moved) - moved
-  const problems = [...problemsOf(run), ...(await leftovers(run, visit))]
+  const problems = [
+    ...problemsOf(run),
+    ...said(result?.unfinished),
+    ...(result?.unfinished ? said(result.omitted) : []),
+    ...(await leftovers(run, visit)),
+  ]
   const isFinished = problems.length === 0 && earlier + succeeded + advanced === approval.limit
   return headedNotice(
     isFinished ? 'good' : 'warning',
     `${isFinished ? 'Finished' : 'Incomplete'}: ${formatCount(succeeded)} of ${counted(approval.limit, 'message')} succeeded.`,
     advanced > 0 && `${counted(advanced, 'job')} got further, and will continue.`,
-    earlier > 0 && `Redriven by an earlier submit of this form: ${formatCount(earlier)}.`,
-    relativesOf(result?.effects),
+    earlier > 0 && `Redriven by another submit of this form: ${formatCount(earlier)}.`,
+    relativesOf(result?.effects, approval.relatives),
+    ...said(result?.notes.filter(({ code }) => code === 'destinations')),
     ...problems,
     pending > 0 && `${counted(pending, 'redriven message')} had no outcome yet and stayed queued.`,
     !isFinished && planAgain(visit),
   )
 }
 
-function relativesOf({ redriven }: Effects = {}): Content {
+function said(notes: readonly Note[] = []): string[] {
+  return notes.map((note) => describeNote(note, consoleWords))
+}
+
+function relativesOf({ redriven }: Effects = {}, planned = 0): Content {
   const count = redriven?.relatives ?? 0
-  return count > 0 && `Parents and child jobs that were redriven too: ${formatCount(count)}.`
+  const ofPlan = count < planned ? ` of ${formatCount(planned)}` : ''
+  return (
+    count + planned > 0 && `Parents and child jobs that were redriven too: ${formatCount(count)}${ofPlan}.`
+  )
 }
 
 /** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
@@ -166,13 +184,14 @@ async function storedProgress(id: string, visit: Visit): Promise<View> {
           ? 'This redrive is not in the audit; it may be about to start.'
           : 'Another instance started this redrive.',
         'These counts come from the storage. If they do not change for a minute, the redrive has ended.',
-        relativesOf(effects),
+        relativesOf(effects, Number(query.get('relatives')) || 0),
         left.count > 0 && planAgain(visit),
       ),
       card(
         'Progress',
         tag(
           'div.stats',
+          query.has('limit') && stat('Approved', Number(query.get('limit')) || 0),
           stat('Redriven', effects?.redriven?.selected ?? '–'),
           stat(
             'Matching dead letters',

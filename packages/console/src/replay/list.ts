@@ -1,4 +1,5 @@
 import type { Replay } from '@litebus/operations'
+import { missedBy } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import {
   actionForm,
@@ -13,7 +14,7 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { formatTime } from '../ui/format.ts'
+import { counted, formatTime } from '../ui/format.ts'
 import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 /** The replays of all operators, with their progress. */
@@ -52,7 +53,7 @@ export async function replaysPage(visit: Visit): Promise<View> {
   }
 }
 
-function selectionOf({ id, filter: { to, group, ...rest } }: Replay): Content {
+function selectionOf({ id, filter: { to, group, plan, ...rest } }: Replay): Content {
   return [
     group === undefined ? `To ${to ?? 'all subscribers'}` : `To the handler group ${group}`,
     Object.entries(rest).map(([name, value]) =>
@@ -60,12 +61,21 @@ function selectionOf({ id, filter: { to, group, ...rest } }: Replay): Content {
         `${name}: ${value instanceof Date ? formatTime(value) : ((value as readonly string[] | undefined) ?? []).join(' ')}`,
       ),
     ),
+    plan && detail(`Planned at ${formatTime(plan.at)}: ${counted(plan.count, 'message')}`),
     detail(tag('code', id)),
   ]
 }
 
-function stateOf({ id, isFinished, blocked }: Replay, { replays }: Visit): Content {
-  if (isFinished) return blocked === 0 ? badge('good', 'Finished') : badge('bad', 'Needs a redrive')
+function stateOf(replay: Replay, { replays }: Visit): Content {
+  const { id, isFinished, blocked } = replay
+  if (isFinished && blocked > 0) return badge('bad', 'Needs a redrive')
+  const missed = missedBy(replay)
+  if (missed > 0)
+    return [
+      badge('warning', 'Incomplete'),
+      detail(`Deleted or replaced since the plan: ${counted(missed, 'message')}`),
+    ]
+  if (isFinished) return badge('good', 'Finished')
   return replays.has(id)
     ? badge('info', 'Running')
     : [badge('warning', 'Unfinished'), detail('Not running in this process')]

@@ -1,18 +1,8 @@
 import { definedOptions } from '@litebus/core/internal'
-import type { ReplayFilter, ReplayPlan, ReplayReceivers } from '@litebus/operations'
-import { signatureOf, timeOf } from '../http/form.ts'
-import {
-  actionForm,
-  card,
-  countField,
-  currentUrl,
-  empty,
-  hiddenField,
-  partOf,
-  reasonField,
-  table,
-  urlOf,
-} from '../ui/components.ts'
+import type { ActionPlan, ReplayAction, ReplayFilter } from '@litebus/operations'
+import { approvalFields, approvalOf, confirmationUrl } from '../actions/approval.ts'
+import { timeOf } from '../http/form.ts'
+import { actionForm, card, empty, hiddenField, notice, partOf, table, urlOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { choiceRows, planCard, planLayout, refusalNotice } from '../ui/plan.ts'
@@ -41,7 +31,11 @@ export async function replayPage(visit: Visit): Promise<View> {
   const { query, operations } = visit
   const planned = async (): Promise<Content> => {
     const filter = filterOf(query)
-    return filter && planCards(await operations.planReplay({ ...filter, ...receiversOf(visit) }), visit)
+    if (filter !== undefined) return planCards(await operations.preview(actionOf(filter, visit)), visit)
+    return (
+      query.has('newestOnly') &&
+      notice('warning', 'Select what to replay: fill in at least one field other than “Newest only”.')
+    )
   }
   const inputs = Object.entries(labels).map(([name, label]) => {
     const type = name === 'from' || name === 'before' ? 'datetime-local' : undefined
@@ -64,11 +58,9 @@ export async function replayPage(visit: Visit): Promise<View> {
   }
 }
 
-function planCards(
-  { retained, omitted = [], warnings, refusal, choices }: ReplayPlan,
-  visit: Visit,
-): Content {
-  const count = retained?.count ?? 0
+function planCards(plan: ActionPlan, visit: Visit): Content {
+  const { count, refusal, choices } = plan
+  const { retained, selected = [], omitted = [], warnings = [] } = plan.replay ?? {}
   return planLayout(
     [
       planCard(
@@ -81,6 +73,15 @@ function planCards(
         refusalNotice(refusal),
         retained === undefined && empty('No retained message matches.'),
       ),
+      selected.length > 0 &&
+        card(
+          'Selected',
+          table(selected, '', {
+            Contract: ({ contractName }) => contractName,
+            'Command to': ({ receiver }) => receiver,
+            Messages: ({ count }) => count,
+          }),
+        ),
       card(
         'Omitted',
         table(omitted, 'No retained message of this range is omitted.', {
@@ -93,13 +94,7 @@ function planCards(
     ],
     retained &&
       refusal === undefined &&
-      actionForm(
-        currentUrl(visit, { total: String(count) }),
-        'Replay',
-        rateField(),
-        reasonField(visit),
-        countField(count),
-      ),
+      actionForm(confirmationUrl(visit, plan), 'Replay', rateField(), approvalFields('replay', visit, plan)),
   )
 }
 
@@ -108,23 +103,18 @@ export async function startReplay(visit: Visit, form: URLSearchParams): Promise<
   const filter = filterOf(visit.query)
   if (filter === undefined) throw new HttpError(400, 'Select what to replay. Nothing was changed.')
   const rate = rateOf(form)
-  const signature = signatureOf(visit, form)
-  if (form.get('count')?.trim() !== visit.query.get('total'))
-    throw new HttpError(400, 'Type the count of the plan to confirm. Nothing was changed.')
-  // With an aborted signal, the call only records the replay.
-  const { id } = await operations.replay({
-    ...filter,
-    ...receiversOf(visit),
-    ...signature,
-    signal: AbortSignal.abort(),
-  })
-  visit.replays.start(operations, id, rate)
+  const approval = approvalOf('replay', visit, form)
+  const { actionId, replay } = await operations.act(
+    { ...actionOf(filter, visit), recordOnly: true },
+    approval,
+  )
+  if (replay?.isFinished !== true) visit.replays.start(operations, actionId, rate)
   return urlOf('replays')
 }
 
-function receiversOf({ query, services }: Visit): ReplayReceivers {
+function actionOf(filter: ReplayFilter, { query, services }: Visit): ReplayAction {
   const [toAll, asTyped] = ['all', 'as-typed'].map((name) => query.get(name) === 'on')
-  return { toAll, asTyped, services: services.flatMap(({ name }) => name ?? []) }
+  return { action: 'replay', ...filter, toAll, asTyped, services: services.flatMap(({ name }) => name ?? []) }
 }
 
 /** Undefined if nothing is selected. */

@@ -36,7 +36,17 @@ export function client(): void {
         const position = Array.from(main.querySelectorAll(selector)).findIndex((one) => one === focused)
         const alert = main.querySelector('[role=alert]')
         if (alert !== null) next.querySelector('[role=alert]')?.replaceWith(alert)
+        // A box of output that is scrolled away from its end keeps its text, which a newer end would shift.
+        const read = Array.from(main.querySelectorAll<HTMLElement>('.output'))
+          .map((box) => ({ box, top: box.scrollTop }))
+          .filter(({ top }) => top < -1)
         main.replaceWith(next)
+        for (const { box, top } of read) {
+          next
+            .querySelector(`.output[data-step="${CSS.escape(box.dataset['step'] ?? '')}"]`)
+            ?.replaceWith(box)
+          box.scrollTop = top
+        }
         document.title = page.title
         next.querySelectorAll<HTMLElement>(selector)[position]?.focus({ preventScroll: true })
       })

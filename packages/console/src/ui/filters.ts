@@ -57,7 +57,7 @@ export function isFiltered({ query }: Visit, fields: readonly Field[]): boolean 
 }
 
 /** The parameters that belong to one result, and so end with a change of the filters. */
-const ofResult = ['after', 'held-after', 'by', 'done', 'action-id', 'limit']
+const ofResult = ['after', 'held-after', 'by', 'done', 'action-id', 'limit', 'relatives', 'due', 'find']
 
 /** The other parameter that a field stands for. */
 const aliases: Partial<Record<Field, string>> = { message: 'id', tenant: 'no-tenant' }

@@ -1,5 +1,6 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageSummary } from '@litebus/operations'
+import { destinationOf } from '@litebus/operations/internal'
 import type { Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
 import { link, relativeTime, table } from './components.ts'
@@ -24,7 +25,9 @@ export function messageRows(
 ): Content {
   const filterLink = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
     value && link(narrow({ [field]: value }), value)
-  const hasGroups = items.some(({ message }) => message.group !== 'default')
+  const hasGroups = items.some(
+    ({ message }) => message.group !== 'default' && destinationOf(message) === undefined,
+  )
   const checkbox = (label: string, value?: string): Content =>
     element('input', { type: 'checkbox', name: value && 'message', value, 'aria-label': tooltip(label) })
   const rows = table(
@@ -37,6 +40,7 @@ export function messageRows(
       State: ({ message, reason }) => stateBadge(message, reason),
       Step: ({ message }) => filterLink('step', message.step?.name),
       stepId: ({ stepId }) => stepId && tag('code', stepId),
+      'Goes to': ({ message }) => destinationOf(message),
       Group: ({ message }) => hasGroups && filterLink('group', message.group),
       Tenant: ({ message }) => filterLink('tenant', message.tenantId),
       Partition: ({ message }) => message.partition,
@@ -44,7 +48,9 @@ export function messageRows(
       'Idempotency key': ({ message }) => searchLink(sendersKeyOf(message)),
       Payload: (item) => payloadOf?.(item),
       Why: (item) => explanation(item, visit),
-      Stored: ({ message }) => relativeTime(message.createdAt, visit),
+      // The filters From and Before compare these times.
+      Stored: ({ message }) => message.state !== 'parked' && relativeTime(message.createdAt, visit),
+      Ended: ({ message }) => message.state === 'parked' && relativeTime(message.endedAt, visit),
     },
     {
       oneLine: 'Why',
@@ -68,6 +74,7 @@ export function messageRows(
 /** What a step waits for, and the word before the end of that wait. */
 const waits: Partial<Record<NonNullable<MessageSummary['step']>['activity'], readonly [string, string]>> = {
   retry: ['Step failed', 'next attempt'],
+  postponed: ['Step postponed', 'continues'],
   sleep: ['Sleeps', 'wakes'],
   signal: ['Waits for a signal', 'times out'],
   children: ['Waits for child jobs', 'times out'],

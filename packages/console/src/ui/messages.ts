@@ -1,6 +1,7 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import type { MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
 import {
+  destinationOf,
   stateNames as wordsOfStates,
   unfinishedStates,
   whyOf,
@@ -116,7 +117,10 @@ export function messageTable(visit: Visit, messages: readonly MessageSummary[], 
     {
       Message: messageLink,
       State: (message) => stateBadge(message),
-      Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
+      Store: (message) => {
+        const place = destinationOf(message) ?? message.group
+        return [message.axis, place !== 'default' && detail(place)]
+      },
       'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
       'Idempotency key': (message) => searchLink(sendersKeyOf(message)),
       'Correlation id': ({ correlationId }) => searchLink(correlationId),

@@ -116,7 +116,13 @@ export function parameterForm({ query }: Visit, name: string, label: string, typ
   return tag(
     'form.search',
     keptParameters(query, [name]),
-    element('input', { type, name, value: query.get(name) ?? '', 'aria-label': label }),
+    element('input', {
+      type,
+      name,
+      value: query.get(name) ?? '',
+      'aria-label': label,
+      ...(type === 'datetime-local' && { step: 1 }),
+    }),
     tag('button', 'Apply'),
   )
 }

@@ -164,6 +164,7 @@ td:has(.button) { width: 1% }
 td .button { padding: 2px 9px; font-size: 13px }
 td .buttons { gap: 4px 6px }
 .rows .buttons, [data-label=Action]:nth-child(-n + 6) .buttons { flex-wrap: nowrap }
+@media (min-width: 861px) { .rows td[data-label=Action] .buttons { flex-wrap: wrap; width: max-content; max-width: 21cqi; padding-block: 3px } }
 
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }

@@ -56,11 +56,12 @@ describe('an action', () => {
   it('moves a timer only to a time that exists, and cancels it', async () => {
     await using service = await startService(storageKind)
     await service.bus.schedule(order, {}, { key: 'k', afterMs: 3_600_000 })
-    const { action, post, text } = openConsole({ storage: service.storage })
-    const url = await action('?page=moveTimer&contract=order&key=k')
-    for (const to of ['', '2099', '2099-02-30T09:00', '2099-02-03T09:00+02:00'])
-      expect((await post(url, { reason, to })).status).toBe(400)
-    await post(url, { reason, to: '2099-02-03T09:00' })
+    const { action, get, post, text } = openConsole({ storage: service.storage })
+    const url = '?page=moveTimer&contract=order&key=k'
+    expect(await text(url)).toContain('Choose the new time')
+    for (const to of ['2099', '2099-02-30T09:00', '2099-02-03T09:00%2B02:00'])
+      expect((await get(`${url}&to=${to}`)).status).toBe(400)
+    await post(await action(`${url}&to=2099-02-03T09:00`), { reason })
     expect(await text('?page=search&q=k+')).toContain('3 Feb 2099, 09:00:00 UTC')
     await post(await action('?page=cancelTimer&contract=order&key=k'), { reason, count: '1' })
     expect(await text('?page=schedules')).toContain('No pending timers')

@@ -1,5 +1,5 @@
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
-import type { ListPosition, MessageChange, ServiceChange, Effects } from '@litebus/core/adapter'
+import type { ListPosition, MessageChange, ServiceChange, Effects, TimerKey } from '@litebus/core/adapter'
 import { isAbortedStep, effectOfAction, sumOfEffects } from '@litebus/core/internal'
 import { canHandle, isWorkflow, readSituation, scheduleDigest } from '@litebus/processing/internal'
 import { checkCorrection } from '../correction.ts'
@@ -154,7 +154,9 @@ async function planOf(context: Context, request: Change): Promise<Plan> {
     case 'moveTimer':
     case 'cancelTimer': {
       const { contract: contractName, key, tenant: tenantId, ...change } = request
-      return { service: { ...change, timer: { contractName, key, tenantId } }, messages: [] }
+      const timer = { contractName, key, tenantId }
+      const notes = 'to' in change ? await noteOnMove(context, timer, change.to) : []
+      return { service: { ...change, timer }, messages: [], notes }
     }
     case 'endSaga': {
       const { action, saga, key, tenant: tenantId, freeKey } = request
@@ -226,6 +228,25 @@ async function planOf(context: Context, request: Change): Promise<Plan> {
               : [],
       }
     }
+  }
+}
+
+/** Names the due time of a timer before and after its move. */
+async function noteOnMove({ store, timers }: Context, timer: TimerKey, to: Date): Promise<Note[]> {
+  const isPast = to.getTime() <= (await timers.state()).now
+  for (let after: ListPosition | undefined; ;) {
+    const page = await store.timers(timer.key, { limit: portion, after })
+    const from = page.find(
+      ({ item }) =>
+        item.contractName === timer.contractName && (item.tenantId ?? '') === (timer.tenantId ?? ''),
+    )?.item.dueAt
+    if (from !== undefined)
+      return [
+        note('timerMoves', { from: from.toISOString(), to: to.toISOString() }),
+        ...(isPast ? [note('timerFiresAtOnce')] : []),
+      ]
+    if (page.length < portion) return []
+    after = page.at(-1)?.position
   }
 }
 

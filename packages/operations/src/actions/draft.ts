@@ -11,6 +11,8 @@ export interface Terms {
   /** The most selected messages that are still to be changed. */
   readonly left: number
   readonly isPreview: boolean
+  /** False if the action has no bounds, and so plans for itself. */
+  readonly isPlanned: boolean
 }
 
 /** One call that performs an action. */

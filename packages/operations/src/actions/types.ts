@@ -1,5 +1,7 @@
 import type { Axis, Effects } from '@litebus/core/adapter'
 import { type RedrivePace, type RedriveRequest } from '@litebus/redrive'
+import type { LimitAction } from '../limit-changes.ts'
+import type { ReplayAction } from '../replay/types.ts'
 import type { RerunRequest } from '../reruns.ts'
 import type { SagaSelection } from '../sagas.ts'
 import type { SendPlan, SendRequest, SendResult } from '../sends/types.ts'
@@ -11,6 +13,8 @@ import { type ActionApproval, type ActionPlan, type ActionResult } from './plan-
 /** What an operator can do. */
 export type Action =
   | Change
+  | LimitAction
+  | ReplayAction
   | ({ readonly action: 'redrive' } & RedriveSelection)
   | ({ readonly action: 'rerun' } & (RerunRequest | StepRerunRequest))
   | ({ readonly action: 'signal' } & (SignalRequest | SignalSelection))
@@ -63,7 +67,7 @@ export interface Actions {
   /**
    * Performs an action in audited batches. After an error, call it again with the same bounds to finish it.
    *
-   * @throws RefusedActionError if its plan has a `refusal`.
+   * @throws RefusedActionError if its plan has a `refusal`, or its id was used with other fields.
    * @throws InvalidOperationError if its object does not exist.
    */
   act(action: WithContract<Action>, approval: ActionApproval): Promise<ActionResult>

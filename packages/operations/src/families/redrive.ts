@@ -26,6 +26,8 @@ export interface Findings {
   readonly notes: Note[]
   /** Why a dead letter may run only alone, by its id. */
   readonly refusals: Map<string, Note>
+  /** The ids of the parents and child jobs that a plan takes along. */
+  readonly relatives: string[]
 }
 
 /** The parents, children and steps of the dead letters in the place of the inbox. */
@@ -64,6 +66,7 @@ export function relativesIn(context: Context, place: DeadLetterPlace, findings: 
       if (forPurge) return purgeOf(context, letters, findings)
       const { found, members, relatives } = await revive(letters, alone)
       const final = await finalFailures(letters)
+      for (const { id } of relatives) findings.relatives.push(id)
       findings.notes.push(
         ...revivalNotes({ members, links: collect(found, 'links') }, relatives),
         ...noteOn(

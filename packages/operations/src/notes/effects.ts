@@ -23,6 +23,9 @@ const wordings: Readonly<Record<Name, readonly [noun: string, participle: string
   cancelTimer: ['timer', 'deleted'],
   endSaga: ['instance', 'ended'],
   runSchedule: ['extra run', 'requested'],
+  replay: ['message', 'replayed'],
+  setLimits: ['group', 'given other limits'],
+  resetLimits: ['group', 'returned to the limits in its code'],
   unsubscribe: ['message', 'cancelled or skipped, and the subscription removed'],
 }
 

@@ -6,6 +6,17 @@ export const ofChanges = {
   applicationRole:
     "expected a database role for operators, found the application's role {principal}: connect as a separate role with the same permissions",
 
+  idOfOtherAction:
+    'This plan was already confirmed with other input, and that action may have been performed. Look at the audit, and make a new plan.',
+  movedOn: {
+    subject: 'Planned messages that no longer matched',
+    text: 'They have moved on since the plan, or another operator has changed them. The audit names the actions of others.',
+  },
+  relativesMovedOn: {
+    subject: 'Planned parents and child jobs that were not changed',
+    text: 'They have moved on since the plan, or belong to a selected message that was not changed.',
+  },
+
   expiredPayloads: { subject: 'Not searched, since retention or erasure has deleted the payload' },
   unreadablePayloads: {
     subject: 'Not searched, since the payload is not JSON, is nested too deeply or needs an encryption key',
@@ -21,7 +32,7 @@ export const ofChanges = {
     omits: 'they are only delayed, and have not failed. To start them early, {choice:delayed}.',
   },
   noBackoff:
-    'No selected message is in a backoff, and {count} have a later time that their sender or handler has chosen. To start them early, {choice:delayed}.',
+    'No selected message is in a backoff. Messages whose sender or handler has chosen a later time: {count}. To start them early, {choice:delayed}.',
   delaysEnd: {
     subject: 'Delayed messages that start early',
     text: 'Their sender or handler has chosen a later time.',
@@ -65,6 +76,16 @@ export const ofChanges = {
     warning: 'Numbers with more digits than JavaScript keeps',
     text: 'The first is at {place}. The handler gets a rounded value. To keep all digits, write it as a string.',
   },
+
+  timerMoves: 'The timer is due at {time:from}, and will be due at {time:to}.',
+  timerFiresAtOnce: { warning: 'That time has passed, so the timer fires at once.' },
+
+  limitsApply:
+    'All instances apply the change within a few seconds, and keep it after a restart. Running handlers finish.',
+  limitsUnreported:
+    'No running instance reports the limits in the code of this group, so only the override is shown.',
+  limitsHaveChanged:
+    '{actor} has changed the limits of this group at {time:at}, after this plan was made. Make a new plan.',
 
   endSaga:
     'Nothing is compensated, and this cannot be undone. The timeouts of the saga instance are deleted, its jobs continue, and further messages go to the late function of their step.',

@@ -72,6 +72,19 @@ export const ofFamilies = {
   redrive:
     'Each cause is redriven in stages, which begin with a few messages. If a message fails again, the rest of its cause stays.',
   notDeadLetters: { omits: 'this action applies only to dead letters and cancelled messages.' },
+  cancelledForGood: {
+    omits:
+      'the application or their own cleanup has ended them for good, so they cannot be redriven. Send new jobs instead.',
+  },
+  destinations: 'They go to: {names}.',
+  redriveStopped: {
+    subject: 'Planned dead letters that have stayed',
+    text: 'The redrive of their cause has stopped, or could not move them.',
+  },
+  relativesStayDead: {
+    subject: 'Planned parents and child jobs that are still dead letters',
+    text: 'A parent returns only with the last of its failed children, and a child only with its parent. Redrive the rest of their family.',
+  },
   skipped: {
     omits:
       'an operator has skipped them, so their work may have been done by hand. To redrive one, select it by its id.',

@@ -48,6 +48,13 @@ export const ofSends = {
     'expected a new idempotency key, found that of the job {id}, which has another payload: use a new key, since that job has run or is running',
   sendUnaudited: { warning: 'The job is stored, but its entry in the audit counts no message.' },
 
+  replayHasGrown:
+    'The selection now has {count} messages, and its plan had {limit}, because a transaction has committed since. Make a new plan.',
+  replayUnfinished: 'The replay {id} has not finished. Resume it.',
+  replayBlocked: {
+    subject: 'Replayed messages that dead letters block',
+    text: 'They continue after a redrive.',
+  },
   noReceiver:
     'Who should get the replay? Name a service{option:to} or a handler group{option:group}. For every subscriber, whose newer handlers and sagas then handle the events as new, {choice:toAll}.',
   misspeltReceiver:

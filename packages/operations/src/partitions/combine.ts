@@ -1,6 +1,7 @@
 import { OptionsError } from '@litebus/core'
 import { optionFaults, type RedriveAudit, type RedriveRecord } from '@litebus/core/adapter'
 import type { OperationsStorage, PartitionView } from '../storage.ts'
+import { combineClaims } from './claims.ts'
 import { fanOut, type Reach } from './fan-out.ts'
 import { lowest } from './merge.ts'
 import { combineStores, combineInboxes } from './messages.ts'
@@ -42,6 +43,7 @@ export function combine(reach: Reach): OperationsStorage {
     subscriptions: combineSubscriptions(storages.to('subscriptions')),
     operations: {
       ...combineQueries(queries),
+      claims: combineClaims(queries.to('claims'), reach),
       work: combineWork(queries.to('work'), home),
       replays: combineReplays(queries.to('replays'), reach.only),
       ...(audit && { redrives: (range) => listAt(home, queries, (store) => store.redrives?.(range)) }),

@@ -2,13 +2,18 @@
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
 import { errorType } from '@litebus/core/internal'
 import type { Redrive } from '@litebus/redrive'
+import { isChangeOfLimits } from '../limit-changes.ts'
 import type { Context, Partitioned } from '../options.ts'
 import type { Operations } from '../operations-type.ts'
 import { optionIn } from '../notes/words.ts'
 
 type Method = (...given: unknown[]) => Promise<unknown>
 /** Runs a method. `call` does so on the operations that it gets. */
-type Around = (name: Name, call: (operations: Operations) => Promise<unknown>) => Promise<unknown>
+type Around = (
+  name: Name,
+  call: (operations: Operations) => Promise<unknown>,
+  given: readonly unknown[],
+) => Promise<unknown>
 
 type Name = keyof Operations | `deadLetters.${keyof Redrive}`
 
@@ -40,8 +45,10 @@ export function withEachCall(operations: Operations, around: Around): Operations
     const wrapped = Object.keys(partOf(operations)).map((name): [string, Method] => [
       name,
       (...given) =>
-        around((prefix + name) as Name, (target) =>
-          (partOf(target)[name as keyof TPart] as Method)(...given),
+        around(
+          (prefix + name) as Name,
+          (target) => (partOf(target)[name as keyof TPart] as Method)(...given),
+          given,
         ),
     ])
     return Object.fromEntries(wrapped) as TPart
@@ -63,12 +70,12 @@ function acrossPartitions(
         errorType: errorType(error),
       })
     })
-  return async (name, call) => {
+  return async (name, call, [request]) => {
     const missing = new Set<string>()
     const onUnavailable = (partition: string, error: Error): void => {
       if (missing.size < missing.add(partition).size) report(partition, error)
     }
-    const reach = { isStrict: strict.has(name), onUnavailable }
+    const reach = { isStrict: strict.has(name) && !isChangeOfLimits(request), onUnavailable }
     // The other changes always write, so each partition's own commit waits, and a silent partition delays no other.
     // An erasure covers all partitions, even if the operator has chosen one.
     if (changes.has(name) && reach.isStrict)

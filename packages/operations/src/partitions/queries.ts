@@ -7,7 +7,7 @@ import { added, labelled, later, mergeBy } from './merge.ts'
 /** The queries of partitions as one. */
 export function combineQueries(
   stores: FanOut<OperationsStore>,
-): Omit<OperationsStorage['operations'], 'work' | 'replays'> {
+): Omit<OperationsStorage['operations'], 'work' | 'replays' | 'claims'> {
   return {
     async awaitStandby() {
       await stores.read(async (store) => store.awaitStandby?.())

@@ -69,6 +69,9 @@ function addSurveys(a: ReplaySurvey, b: ReplaySurvey): ReplaySurvey {
     omitted: either(a.omitted, b.omitted, (...lists) =>
       sumBy(lists, ['contractName', 'receiver', 'isSuperseded'], ['count']),
     ),
+    selected: either(a.selected, b.selected, (...lists) =>
+      sumBy(lists, ['contractName', 'receiver'], ['count']),
+    ),
     keyedContracts: either(a.keyedContracts, b.keyedContracts, (...lists) => mergeBy(lists)),
     retained: either(a.retained, b.retained, addSpans),
     deleted: either(a.deleted, b.deleted, addSpans),

@@ -8,6 +8,8 @@ import {
   type Redrive,
 } from '@litebus/redrive'
 import { axes } from '../arguments.ts'
+import { destinationOf } from '../destination.ts'
+import { note } from '../notes/note.ts'
 import { relativesIn, type Findings } from '../families/redrive.ts'
 import type { Context } from '../options.ts'
 import { resolveSelection, statesOf, type Selection } from '../selection/resolve.ts'
@@ -25,7 +27,7 @@ export interface OpenRedrive extends Findings {
 export function openRedrive(context: Context, selection: Selection | undefined, users?: Users): OpenRedrive {
   const { storage, places, audit, logger, clock } = context
   const { principal, application = [] } = users ?? {}
-  const findings: Findings = { notes: [], refusals: new Map() }
+  const findings: Findings = { notes: [], refusals: new Map(), relatives: [] }
   const stores = axes.map((axis): DeadLetterPlace => {
     const whole = storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) })
     const place = selection === undefined ? whole : narrowed(context, axis, whole, selection, findings)
@@ -66,6 +68,7 @@ function narrowed(
       })
       const asked = filter.messageIds && new Set(filter.messageIds)
       const letters: DeadLetter[] = []
+      const destinations = new Set<string>()
       const gaps = { expired: 0, unreadable: 0 }
       const pages =
         statesOf(selector)?.includes('parked') === true
@@ -74,6 +77,7 @@ function narrowed(
       for await (const { items, coverage } of pages) {
         gaps.expired += coverage?.expired ?? 0
         gaps.unreadable += coverage?.unreadable ?? 0
+        for (const item of items) destinations.add(destinationOf(item) ?? '')
         const messageIds = items.map(({ id }) => id).filter((id) => asked?.has(id) ?? true)
         if (messageIds.length > 0)
           letters.push(
@@ -81,7 +85,10 @@ function narrowed(
           )
         if (letters.length > limit) break
       }
+      destinations.delete('')
       findings.notes.push(...noteOnGaps(gaps))
+      if (destinations.size > 0)
+        findings.notes.push(note('destinations', { names: [...destinations].sort().join(', ') }))
       return {
         ...(await whole.open(0, { filter: { messageIds: [] } })),
         letters: letters.slice(0, limit),

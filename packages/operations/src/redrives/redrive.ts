@@ -8,9 +8,13 @@ import type { Draft, Terms } from '../actions/draft.ts'
 import type { RedriveSelection } from '../actions/types.ts'
 import { readRequest } from '../arguments.ts'
 import { withSelection } from '../audit.ts'
-import { note, noteOnCount, noteOnIds, type Note } from '../notes/note.ts'
+import { itemsOf } from '../inbox-reads.ts'
+import { note, noteOn, noteOnCount, noteOnIds, type Note } from '../notes/note.ts'
 import type { Context } from '../options.ts'
-import { mergeBy } from '../partitions/merge.ts'
+import { collect, mergeBy } from '../partitions/merge.ts'
+import { countMessages } from '../selection/select-messages.ts'
+import type { MessageSelection } from '../service-types.ts'
+import { sumOf } from '../sum.ts'
 import { describePauses } from '../workers.ts'
 import { readUsers } from './guard.ts'
 import { openRedrive, type OpenRedrive } from './places.ts'
@@ -44,7 +48,7 @@ export async function draftRedrive(context: Context, given: RedriveSelection, te
   const { count, revivedRelatives: relatives = 0, unmatchedIds } = plan
   return {
     effects: sumOfEffects([{ redriven: { selected: count, relatives } }]),
-    omitted: omissionsOf(plan, tool),
+    omitted: [...omissionsOf(plan, tool), ...(await noteOnEnded(context, axis, named))],
     notes: [
       ...(count > 0 ? [note('redrive')] : []),
       ...(plan.cutOff.length > 0 ? [note('beyondLimit', { limit: requestDefaults.limit })] : []),
@@ -67,11 +71,43 @@ export async function draftRedrive(context: Context, given: RedriveSelection, te
         },
       }
       const { redrive } = openRedrive(context, selection, await readUsers(context))
+      const { groups } = await redrive.execute(plan, withSelection(options, { ...plan, request: {} }, named))
+      const stayed = sumOf(
+        groups.map(({ chosen, moved, kept }) => chosen - moved - (kept['GONE_MEANWHILE'] ?? 0)),
+      )
       return {
-        causes: (await redrive.execute(plan, withSelection(options, { ...plan, request: {} }, named))).groups,
+        causes: groups,
+        unfinished: [
+          ...noteOnCount('redriveStopped', stayed),
+          ...(await noteOnDeadRelatives(context, terms.actionId, tool.relatives)),
+        ],
       }
     },
   }
+}
+
+/** The selection of all cancelled messages also lists those that no redrive can bring back. */
+async function noteOnEnded(context: Context, axis: Axis, selection: MessageSelection): Promise<Note[]> {
+  if (selection.outcome !== 'cancelled' || selection.ids !== undefined) return []
+  const counts = await countMessages(context, axis, { ...selection, state: 'succeeded' }, 'group')
+  return noteOnCount('cancelledForGood', sumOf(collect(counts, 'count')))
+}
+
+/** Names the planned relatives that a redrive has not moved, and that are still dead letters. */
+async function noteOnDeadRelatives(
+  context: Context,
+  redriveId: string,
+  ids: readonly string[],
+): Promise<Note[]> {
+  const left = new Set(ids)
+  if (left.size === 0) return []
+  for await (const { step, messageId } of context.audit.read({ redriveId }))
+    if (step === 'settled') left.delete(messageId)
+  const messages = collect(await itemsOf(context, 'inbox', [...left]), 'message')
+  return noteOn(
+    'relativesStayDead',
+    messages.filter(({ state }) => state === 'parked'),
+  )
 }
 
 function omissionsOf(

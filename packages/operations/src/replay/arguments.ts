@@ -2,7 +2,9 @@ import { types } from 'node:util'
 import { optional, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
 import { isUuid } from '@litebus/core/internal'
 import { isStorable, text, textRule } from '../arguments.ts'
-import type { ReplayOptions, ReplayReceivers, ReplayRequest } from './types.ts'
+import type { ReplayAction, ReplayOptions, ReplayReceivers, ReplayRequest } from './types.ts'
+
+type Filter = Omit<ReplayFilter, 'plan'>
 
 function isListOf(isItem: (item: unknown) => boolean): (list: unknown) => boolean {
   return (list) => Array.isArray(list) && list.length > 0 && list.length <= 1000 && list.every(isItem)
@@ -17,12 +19,13 @@ const time = optional.where(
 )
 
 /** The rules of a filter. */
-const filterShape: OptionShape<ReplayFilter> = {
-  to: optional.that(
-    optional.kind('text?', undefined),
-    (name: string) => /^[a-z][a-z\d-]{0,39}$/u.test(name),
-    'to be the name of a service, such as order-history',
-  ),
+const filterShape: OptionShape<Filter> = {
+  to: optional.checked(optional.kind('text?', undefined), (checks, _, name: string) => {
+    checks.that(
+      /^[a-z][a-z\d-]{0,39}$/u.test(name),
+      'expected the name of a service as the receiver, such as order-history, found another text',
+    )
+  }),
   group: optional.where(
     textRule(optional.kind('text?', undefined)),
     (_: string, { to, streams }: ReplayFilter) => (to ?? streams) === undefined,
@@ -58,7 +61,7 @@ const filterShape: OptionShape<ReplayFilter> = {
 export const filterNames: readonly string[] = Object.keys(filterShape)
 
 /** The rules of a plan. */
-export const planShape: OptionShape<ReplayFilter & ReplayReceivers> = {
+export const planShape: OptionShape<Filter & ReplayReceivers> = {
   ...filterShape,
   toAll: optional.where(
     optional.kind('boolean?', undefined),
@@ -69,10 +72,22 @@ export const planShape: OptionShape<ReplayFilter & ReplayReceivers> = {
   asTyped: 'boolean?',
 }
 
-/** The rules of the options of a run. */
-export const optionsShape: OptionShape<ReplayOptions> = {
+const paceShape = {
   ratePerSecond: optional.integer(undefined, { min: 1 }),
   idleTimeoutMs: optional.duration(undefined, { min: 1 }),
+}
+
+/** The rules of the action. */
+export const actionShape: OptionShape<ReplayAction> = {
+  ...planShape,
+  ...paceShape,
+  action: text,
+  recordOnly: 'boolean?',
+}
+
+/** The rules of the options of a run. */
+export const optionsShape: OptionShape<ReplayOptions> = {
+  ...paceShape,
   signal: { members: ['aborted', 'addEventListener'], optional: true },
   onProgress: 'function?',
 }

@@ -35,8 +35,20 @@ export interface ReplayOptions {
   readonly onProgress?: ((replay: Replay) => void) | undefined
 }
 
+/** A replay as an action. It sends only the messages that were published when its plan was made. */
+export interface ReplayAction
+  extends
+    Omit<ReplayFilter, 'plan'>,
+    ReplayReceivers,
+    Pick<ReplayOptions, 'ratePerSecond' | 'idleTimeoutMs'> {
+  /** The name of the action. */
+  readonly action: 'replay'
+  /** Only records the replay, so that `resumeReplay` with the action id can run it in the background. @defaultValue false */
+  readonly recordOnly?: boolean | undefined
+}
+
 /** A request to publish messages again. */
-export interface ReplayRequest extends ReplayFilter, ReplayReceivers, ReplayOptions {
+export interface ReplayRequest extends Omit<ReplayFilter, 'plan'>, ReplayReceivers, ReplayOptions {
   /** Who requests it, for the audit. */
   readonly actor: string
   /** Why, for the audit. */
@@ -46,7 +58,7 @@ export interface ReplayRequest extends ReplayFilter, ReplayReceivers, ReplayOpti
 /** Publishes retained messages of the outbox again. */
 export interface ReplayOperations {
   /** A dry run: counts what a replay would publish and what retention has deleted, and changes nothing. */
-  planReplay(filter: ReplayFilter & ReplayReceivers): Promise<ReplayPlan>
+  planReplay(filter: Omit<ReplayFilter, 'plan'> & ReplayReceivers): Promise<ReplayPlan>
   /**
    * Has the running instances publish messages again, under their ids and in key order, and waits for them. Check
    * `isFinished` of the result.

@@ -53,15 +53,15 @@ export async function readChildren(
   )
 }
 
-/** A step that has ended shows what its workflow was told. That is unknown without the encryption key. */
+/** A step that has ended shows what its workflow was told. Without the encryption key, the rows of its children tell instead. */
 async function childrenOf(
-  { cipher }: Context,
+  { cipher, storage }: Context,
   { children = [], value = '{}' }: StepRecord,
-  rows: ReadonlyMap<string, JobRecord | undefined>,
+  open: ReadonlyMap<string, JobRecord | undefined>,
 ): Promise<Child[]> {
-  const { ends } = parseStored(
-    await cipher.decryptText('step', value, 'brief').catch(() => '{}'),
-  ) as Partial<ChildEnds>
+  const text = await cipher.decryptText('step', value, 'brief').catch(() => undefined)
+  const { ends } = parseStored(text ?? '{}') as Partial<ChildEnds>
+  const rows = text === undefined ? await readJobs(storage.inbox.jobs, children) : open
   return children.map((id, index) => {
     const [row, end] = [rows.get(id), ends?.[index]]
     if (row === undefined) return { id, state: end && 'state' in end ? end.state : 'succeeded' }

@@ -6,6 +6,7 @@ const waits: Partial<Record<CurrentStep['activity'], string>> = {
   signal: 'waits for a signal',
   children: 'waits for child jobs',
   retry: 'waits for the next attempt',
+  postponed: 'is postponed',
   limit: 'waits for a limit',
 }
 

@@ -63,7 +63,8 @@ const rules: Readonly<Record<MessageAction, Rule>> = {
   runNow: (facts) =>
     isWaiting(facts) &&
     (facts.readyMs ?? 0) < 0 &&
-    (stepWaitOf(facts.message) === undefined || facts.message.step?.activity === 'retry'),
+    (stepWaitOf(facts.message) === undefined ||
+      ['retry', 'postponed'].includes(facts.message.step?.activity ?? '')),
   cancel: isQueued,
   skip: (facts) =>
     isParked(facts) &&

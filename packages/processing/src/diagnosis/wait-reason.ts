@@ -7,7 +7,7 @@ import {
   limitKeyOf,
   limitOfTenant,
 } from '@litebus/core/internal'
-import { holdWaitOf, ticketWaitOf } from './limit-waits.ts'
+import { describeLimit, holdWaitOf, ticketWaitOf } from './limit-waits.ts'
 import { outageWaitOf } from './outage-waits.ts'
 import { describeDeadLetter, describeSetAside } from './repairs.ts'
 import {
@@ -44,6 +44,8 @@ export interface WaitReason {
   readonly handlesOtherVersion?: boolean
   /** For `setAside`: set if an operator has skipped the dead letter. A redrive then takes it only by its id. */
   readonly isSkipped?: true
+  /** For `limited` and `tenantLimited` in the inbox: the group whose limits are in the way, and whether a hold is. */
+  readonly limit?: { readonly group: string; readonly isHeld?: true }
   /** For `noKey`, the missing key. */
   readonly encryptionKey?: string
   /** For `running`, the instance. The times are known once it has reported them, within 15 seconds. */
@@ -173,7 +175,7 @@ export async function reasonOf(
       ...(situation.now - message.createdAt.getTime() > overdueMs && { remedy: hold.remedy }),
     }
   const limited = await (isDue ? holdWaitOf : ticketWaitOf)(message, situation)
-  if (limited !== undefined) return { code: 'queued', detail: 'limited', text: limited }
+  if (limited !== undefined) return { code: 'queued', detail: 'limited', ...limited }
   const heldWait = heldWaitOf(message, situation)
   if (isDue) {
     const ready = readyReason(item, able, situation.now)
@@ -266,18 +268,21 @@ function readyReason(
 ): WaitReason {
   const processors = processorsOf(able, message)
   const idleMs = Math.min(readyMs, ...processors.map(({ progressAgoMs }) => progressAgoMs))
-  const limit = processors.find(
-    ({ waitsFor }) =>
-      waitsFor === 'concurrency' || waitsFor === 'globalConcurrency' || waitsFor === 'rateLimit',
+  const [limit] = processors.flatMap(({ waitsFor, ...report }) =>
+    waitsFor === 'concurrency' || waitsFor === 'globalConcurrency' || waitsFor === 'rateLimit'
+      ? { ...report, waitsFor }
+      : [],
   )
+  const ofGroup = message.axis === 'inbox' && { limit: { group: message.group } }
   if (limit !== undefined)
     return {
       code: 'queued',
       detail: 'limited',
+      ...ofGroup,
       text:
         limit.waitsForSuspects === true
           ? 'It is due, and waits while messages that may have crashed a process run one at a time.'
-          : `It is due, and waits because its group has reached its ${String(limit.waitsFor)}.`,
+          : `It is due, and waits because its group has reached its ${describeLimit(limit.waitsFor, limit.limits) ?? limit.waitsFor}.`,
       ...(idleMs >
         hangThresholdMs(processors.flatMap(({ running }) => running)) +
           (limit.limits.rateLimit?.perMs ?? 0) && {
@@ -295,6 +300,7 @@ function readyReason(
     return {
       code: 'queued',
       detail: 'tenantLimited',
+      ...ofGroup,
       text: `It is due, and waits for its turn within the limit of its ${message.limitKey === undefined ? 'tenant' : `key ${message.limitKey}`}: ${ofTenant}.`,
     }
   // The next message of a key takes its place in the line when the previous one starts.

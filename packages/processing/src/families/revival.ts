@@ -34,6 +34,18 @@ export function reopenedParents(links: readonly Link[]): string[] {
   return [...new Set(stale.map(({ parent }) => parent.id))]
 }
 
+/** The first failed child ends a `Promise.all`, so the steps of its failed siblings may have no end. */
+function hasFailedByChild(parent: FamilyMember): boolean {
+  return (
+    parent.state === 'failed' &&
+    isWorkflow(parent) &&
+    parent.steps.some(
+      ({ children, endedAt, hasFailures }) =>
+        children !== undefined && endedAt !== undefined && hasFailures === true,
+    )
+  )
+}
+
 /** Adds the relatives to some dead letters. A failed workflow returns with the last of its dead children. */
 export async function revivalOf(family: Family, ids: readonly string[], isAlone: boolean): Promise<Revival> {
   const selected = (await family.read(ids)).filter(isDead)
@@ -46,9 +58,7 @@ export async function revivalOf(family: Family, ids: readonly string[], isAlone:
     const above = await family.above(level)
     links = [...links, ...above]
     level = []
-    const failed = above.filter(
-      (link) => link.parent.state === 'failed' && link.step.endedAt !== undefined && isUndecided(link),
-    )
+    const failed = above.filter((link) => hasFailedByChild(link.parent) && isUndecided(link))
     for (const parent of new Set(isAlone ? [] : failed.map((link) => link.parent))) {
       const isReady = (await family.below([parent]))
         .filter(returnsWithParent)

@@ -7,6 +7,7 @@ import type {
   RedriveRecord,
   RedriveSummary,
 } from '@litebus/core/adapter'
+import { hasJson } from '../database/selection-sql.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import {
   allOf,
@@ -105,13 +106,18 @@ export async function listRedrives(
   const { redrive } = context.t
   const read = readerOf(context, doing, context.maintenance)
   const rows = await read(`SELECT n, doc,
-      (SELECT COUNT(*) FROM ${redrive} o WHERE o.redrive = r.redrive AND o.step = 'settled') AS settled
+      (SELECT COUNT(*) FROM ${redrive} o WHERE o.redrive = r.redrive AND o.step = 'settled') AS settled,
+      (SELECT COUNT(*) FROM ${redrive} o WHERE o.redrive = r.redrive AND o.step = 'settled' AND ${hasJson('o.doc', '"isRelative":true')}) AS relatives
     FROM ${redrive} r JOIN (SELECT MIN(n) AS n FROM ${redrive} GROUP BY redrive
       HAVING ${allOf([beyond('MIN(n)', '<', after)])} ORDER BY 1 DESC LIMIT ${literal(limit)}) page USING (n) ORDER BY n DESC`)
   return rows.map((row) => {
     const { redriveId, at, approver, reason, target } = recordOf(row)
     const first = { redriveId, at, approver, reason, ...(target !== undefined && { target }) }
-    return { item: { first, settled: integer(row.settled) }, position: [text(row.n)] }
+    const relatives = integer(row.relatives)
+    return {
+      item: { first, settled: integer(row.settled), ...(relatives > 0 && { relatives }) },
+      position: [text(row.n)],
+    }
   })
 }
 

@@ -27,7 +27,7 @@ export function awaitingReplica({ cell }: Tables): readonly string[] {
 export async function awaitReplicaAlone({ t, database, ready }: Context): Promise<void> {
   await ready()
   await database
-    .transaction('wait for the replica', ({ defer }) => {
+    .transaction('begin a change for an operator', ({ defer }) => {
       awaitingReplica(t).forEach(defer)
       return Promise.resolve()
     })

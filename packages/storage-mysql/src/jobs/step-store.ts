@@ -117,8 +117,7 @@ export function createStepStore<TTransaction>(
     async setCurrent(lease, step) {
       await Unit.run(context, { doing: 'record the current step' }, async (unit) => {
         const row = await unit.lockLeased(lease)
-        if (row !== undefined)
-          row.job.current = step && { name: step.name, activity: step.activity, until: step.until?.getTime() }
+        if (row !== undefined) row.job.current = step && { ...step, until: step.until?.getTime() }
       })
     },
     wake: (leases) =>

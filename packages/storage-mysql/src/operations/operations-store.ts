@@ -21,6 +21,7 @@ import { allOf, beyond, isAmong, literal, now } from '../sql/literals.ts'
 import { dateOf, integer, parsed, text } from '../sql/rows.ts'
 import { readActivity } from './activity.ts'
 import { isDue, isUnfinished } from './browse.ts'
+import { createClaims } from './claims.ts'
 import { diagnose } from './doctor/diagnose.ts'
 import { readLogin, userOf } from './doctor/login.ts'
 import { createFamilies } from './families.ts'
@@ -38,6 +39,7 @@ export function createOperationsStore(installation: Installation): OperationsSto
     system: 'mysql',
     awaitStandby: () => awaitReplicaAlone(inbox),
     schemaName: () => installation.names.database,
+    claims: createClaims(inbox),
     work: createWorkStore(installation),
     reruns: createReruns(inbox, outbox),
     families: createFamilies(inbox),

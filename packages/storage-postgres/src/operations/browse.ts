@@ -329,8 +329,8 @@ async function readItems(
     order,
   }: { readonly chosen: string; readonly values: readonly unknown[]; readonly order: string },
 ): Promise<readonly { item: WorkItem; seq: string; count: number; lane: string }[]> {
-  const stepColumns = ['m.step_name', 'm.step_activity', milliseconds('m.step_until')].map((value) =>
-    currentStepOf(names, value),
+  const stepColumns = ['m.step_name', 'm.step_activity', milliseconds('m.step_until'), 'm.running_steps'].map(
+    (value) => currentStepOf(names, value),
   )
   const summary = (seq: string): string =>
     `(select to_json(array[${stepColumns.join(', ')}, ${summaryColumns}])::text from ${joinsOf(names)} where m.seq = ${seq})`
@@ -351,7 +351,7 @@ async function readItems(
     values,
   )
   const parse = (text: string): WorkItem['message'] => {
-    const [name, activity, until, ...row] = JSON.parse(text) as Row
+    const [name, activity, until, running, ...row] = JSON.parse(text) as Row
     const { item } = listedOf(names, row)
     if (name == null) return item
     return {
@@ -360,6 +360,8 @@ async function readItems(
         name,
         activity: activity as CurrentStep['activity'],
         ...(until != null && { until: new Date(Number(until)) }),
+        ...(running != null &&
+          activity === 'running' && { running: JSON.parse(running) as CurrentStep['running'] }),
       },
     }
   }

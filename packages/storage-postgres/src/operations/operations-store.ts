@@ -22,6 +22,7 @@ import type { Run } from '../sql/statement.ts'
 import { createActions, type Write } from './actions.ts'
 import { readActivity } from './activity.ts'
 import { createBrowsing } from './browse.ts'
+import { createClaims } from './claims.ts'
 import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
@@ -78,6 +79,7 @@ export function createOperationsStore(
         return rows.flatMap(([id]) => id ?? [])
       },
     },
+    claims: createClaims(read, write, names),
     reruns: createReruns(byIndex, write, names),
     families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     awaitStandby: () => awaitStandbyAlone(database),
@@ -175,12 +177,13 @@ export function createOperationsStore(
       const rows = await read(
         `with recursive r as (${first('true')} union all select n.* from r, lateral ${first('f.redrive_id > r.redrive_id')} n)
         select p.id::text, p.redrive_id, ${milliseconds('p.at')}, p.approver, p.reason, p.target,
-          (select count(*) from ${names.redrive} s where s.redrive_id = p.redrive_id and s.step = 'settled')::text
+          (select count(*) from ${names.redrive} s where s.redrive_id = p.redrive_id and s.step = 'settled')::text,
+          (select count(*) from ${names.redrive} s where s.redrive_id = p.redrive_id and s.step = 'settled' and s.is_relative)::text
         from (select * from r where $1::bigint is null or r.id < $1::bigint order by r.id desc limit $2::integer) p
         order by p.id desc`,
         [after?.[0] ?? null, limit],
       )
-      return rows.map(([id, redriveId, at, approver, reason, target, settled]) => ({
+      return rows.map(([id, redriveId, at, approver, reason, target, settled, relatives]) => ({
         item: {
           first: {
             redriveId: String(redriveId),
@@ -190,6 +193,7 @@ export function createOperationsStore(
             ...(target == null ? {} : { target }),
           },
           settled: Number(settled),
+          ...(relatives !== '0' && { relatives: Number(relatives) }),
         },
         position: [String(id)],
       }))

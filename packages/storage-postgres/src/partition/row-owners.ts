@@ -45,6 +45,7 @@ export const rowOwners: Readonly<Record<string, RowOwner>> = {
   outbox_message: tenant,
 
   action: 'home',
+  action_claim: 'home',
   history: 'home',
   partition: 'home',
   redrive: 'home',

@@ -1,4 +1,5 @@
 import type { Replay, ReplayFilter, ReplayStep, ReplayStore } from '@litebus/core/adapter'
+import { filterOfStored, storedFilterOf } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
@@ -50,7 +51,7 @@ export function createReplayStore(
           select $1::uuid, $2::text, $3::text, $4::text::json, greatest(max(d.seq), 0,
             (select max(r.end_seq) from ${names.replay} r where coalesce(r.filter -> 'group', $4::text::json -> 'group') is null))
           from ${sourceOf(names, filter).table} d`,
-          [id, actor, reason, JSON.stringify(filter)],
+          [id, actor, reason, JSON.stringify(storedFilterOf(filter))],
         ),
       )
     },
@@ -136,9 +137,7 @@ function replayOf([id, at, actor, reason, filter, queued, pending, blocked, dele
     at: new Date(Number(at)),
     actor: String(actor),
     reason: String(reason),
-    filter: JSON.parse(String(filter), (name, value: unknown) =>
-      name === 'from' || name === 'before' ? new Date(value as string) : value,
-    ) as ReplayFilter,
+    filter: filterOfStored(JSON.parse(String(filter))),
     queued: Number(queued),
     pending: Number(pending),
     blocked: Number(blocked),

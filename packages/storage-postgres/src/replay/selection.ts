@@ -43,12 +43,13 @@ export class Selection {
 
   /** The `from` and `where` clauses for the rows `d` of a window that match times, ids, keys and tenants. */
   rows({ after, to }: Window, table: string = sourceOf(this.#names, this.#filter).table): string {
-    const { from, before, ids, orderingKeys, tenants, group } = this.#filter
+    const { from, before, ids, orderingKeys, tenants, group, plan } = this.#filter
     const storedAt = 'extract(epoch from m.created_at) * 1000'
     const conditions = [
       `d.seq > ${this.bind(after, 'bigint')} and d.seq <= ${this.bind(to, 'bigint')}`,
       from && `${storedAt} >= ${this.bind(from.getTime(), 'bigint')}`,
       before && `${storedAt} < ${this.bind(before.getTime(), 'bigint')}`,
+      plan && this.#isPlanned(plan.at),
       ids && `array[m.id::text, m.source_id] && ${this.bind(ids, 'text[]')}`,
       orderingKeys && `m.ordering_key = any (${this.bind(orderingKeys, 'text[]')})`,
       tenants && `m.tenant = any (${this.bind(tenants, 'text[]')})`,
@@ -85,6 +86,15 @@ export class Selection {
         and n.seq > m.seq and n.tenant = m.tenant and n.contract_name = any (${set}) and ${counts} offset 0)`
     })
     return `(${sets.join(' or ') || 'false'})`
+  }
+
+  /** A row that is not done is in the queue of another replay. */
+  #isPlanned(at: Date): string {
+    const end = this.bind(at.getTime() + 1, 'bigint')
+    const isBefore = (time: string): string => `extract(epoch from ${time}) * 1000 < ${end}`
+    if (this.#filter.group !== undefined) return isBefore('m.created_at')
+    return `${isBefore('m.created_at')} and (${hasField('m', 'replayId')}
+      or (select ${isBefore('e.ended_at')} from ${this.#names.outbox.done} e where e.seq = m.seq))`
   }
 
   #isOfOtherGroup(group: string): string {

@@ -61,5 +61,10 @@ export async function awaitStandbyAlone(database: {
   read(operation: string, ...statement: Parameters<Run>): ReturnType<Run>
 }): Promise<void> {
   const run: Run = (text, values) => database.read('wait for the synchronous standby', text, values)
-  await awaitStandby(run, (await run(`select ${standbyColumn}`, []))[0]?.[0])
+  const [[standby] = []] = await database.read(
+    'begin a change for an operator',
+    `select ${standbyColumn}`,
+    [],
+  )
+  await awaitStandby(run, standby)
 }

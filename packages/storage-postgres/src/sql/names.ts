@@ -134,6 +134,7 @@ export interface Names {
   readonly control: string
   /** Limits that operators have set at run time. */
   readonly limitChange: string
+  readonly actionClaim: string
   /** The audit of changes to messages, timers, schedules and subscriptions. */
   readonly action: string
   /** Statistics for each minute and group, such as the numbers of succeeded and dead-lettered messages. */
@@ -268,6 +269,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     instance: qualify('instance'),
     control: qualify('control'),
     limitChange: qualify('limit_change'),
+    actionClaim: qualify('action_claim'),
     action: qualify('action'),
     history: qualify('history'),
     historyMark: qualify('history_mark'),

@@ -80,5 +80,6 @@ export const stepColumns: Record<string, string> = {
   step_until: 'When that wait ends at the latest',
   step_writer: 'The writer of its last step. Once a workflow has opened it, workflow for good',
   closed_signals: 'The names of the signals that it refuses, by the step that has closed them',
+  running_steps: 'While step_activity is running: the names and starts of all running steps, as JSON',
   has_output: 'Whether it may have rows in inbox_output',
 }

@@ -335,6 +335,14 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       reason,
     },
   ],
+  action_claim: [
+    "Binds the id of an operator's action to its fields, and lets the calls with that id take turns",
+    {
+      id: 'The id of the action',
+      at: 'Time of the last change, from which the row expires',
+      claim: 'A digest of the fields, the call that has the turn, and the end of that turn',
+    },
+  ],
   action: [
     "Audit of operators' changes",
     {

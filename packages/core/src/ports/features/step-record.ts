@@ -82,9 +82,11 @@ export interface StepAttempt {
 export interface CurrentStep {
   /** The name of the step. */
   readonly name: string
-  /** `running` is recorded after a second. `retry`, `limit`, `sleep`, `signal` and `children` are what it waits for. A redrive repeats no step after `failedFinally`. */
+  /** `running` is recorded after a second. `retry`, `postponed`, `limit`, `sleep`, `signal` and `children` are what it waits for. A redrive repeats no step after `failedFinally`. */
   readonly activity:
-    'running' | 'retry' | 'limit' | 'sleep' | 'signal' | 'children' | 'failed' | 'failedFinally'
+    'running' | 'retry' | 'postponed' | 'limit' | 'sleep' | 'signal' | 'children' | 'failed' | 'failedFinally'
   /** When the wait ends at the latest. */
   readonly until?: Date | undefined
+  /** For `running`: the first 100 steps that were running when this was recorded, with the starts of their attempts. Some may have ended since. */
+  readonly running?: readonly Pick<StepRecord, 'name' | 'startedAt'>[] | undefined
 }

@@ -29,6 +29,10 @@ export interface MessageSummary {
   readonly contractVersion: number
   /** Its handler group, or `default`. */
   readonly group: string
+  /** For a command in the outbox, the service to which it goes. */
+  readonly receiver?: string
+  /** For an event in the outbox, its stream. */
+  readonly stream?: string
   /** Its tenant. */
   readonly tenantId?: string
   /** In a view of several partitions, the one that has it. */

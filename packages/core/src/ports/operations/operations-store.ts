@@ -1,6 +1,7 @@
 import type { Axis } from '../../api/messages/message-state.ts'
 import type { Finding, ServiceInstance } from '../runtime/instance-registry.ts'
 import type { MessageSummary } from './message-summary.ts'
+import type { ActionClaims } from './action-claims.ts'
 import type { FamilyStore } from './family-store.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
@@ -57,6 +58,8 @@ export interface RedriveSummary {
   readonly first: Pick<RedriveRecord, 'redriveId' | 'at' | 'approver' | 'reason' | 'target'>
   /** Number of dead letters that it has removed from their place. */
   readonly settled: number
+  /** How many of those have moved as a parent or child of a selected one; absent if none. */
+  readonly relatives?: number
 }
 
 /** Messages that were stored in the same interval, and that ended in the same interval and state. */
@@ -104,6 +107,8 @@ export interface OperationsStore {
   readonly reruns: RerunStore
   /** Parents and their child jobs. */
   readonly families: FamilyStore
+  /** The ids of actions. */
+  readonly claims: ActionClaims
   /** Browsing, actions and history. */
   readonly work: WorkStore
   /**

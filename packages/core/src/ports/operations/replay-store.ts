@@ -28,6 +28,11 @@ export interface ReplayFilter {
   readonly from?: Date
   /** Only messages stored before this time. @defaultValue no limit */
   readonly before?: Date
+  /**
+   * The plan that was confirmed, with its number of messages. Only messages that were stored, and in the outbox also published, by
+   * its millisecond match. One that another replay has published again counts as published. `act` sets it. @defaultValue no limit
+   */
+  readonly plan?: { readonly at: Date; readonly count: number }
 }
 
 /** Some messages of the outbox. */
@@ -54,6 +59,8 @@ export interface ReplayOmission {
 
 /** What the outbox has for a filter. */
 export interface ReplaySurvey {
+  /** The messages of `retained` by contract and receiver; absent if there are none. */
+  readonly selected?: readonly Omit<ReplayOmission, 'isSuperseded'>[]
   /** What the filter leaves out; absent if nothing. */
   readonly omitted?: readonly ReplayOmission[]
   /** The contracts of the retained messages that have an ordering key; absent if there are none. */

@@ -177,7 +177,7 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** What an action does to a message, timer, saga instance or schedule. `cleaningUp`: a workflow is cancelled, and runs again to clean up. */
+/** What an action does to a message, timer, saga instance, schedule or group. `cleaningUp`: a workflow is cancelled, and runs again to clean up. `limited`: a group gets other limits. */
 export type Effect =
   | 'madeDue'
   | 'cancelled'
@@ -192,6 +192,8 @@ export type Effect =
   | 'moved'
   | 'ended'
   | 'requested'
+  | 'replayed'
+  | 'limited'
 
 /** How many of the selected messages an action gives each effect, and how many of their parents and child jobs. */
 export type Effects = {

@@ -15,6 +15,8 @@ export interface ReplayRow {
   readonly sequence: number
   /** When it was stored, in milliseconds since the epoch. */
   readonly createdAt: number
+  /** When it ended, if it has. */
+  readonly endedAt?: number | undefined
   /** Whether retention or an erasure has deleted its payload. */
   readonly payload: 'stored' | 'deleted'
   /** Where it is. The rules only ask whether that is `dead`, as for a dead letter. */
@@ -48,7 +50,7 @@ export function replayVerdictOf(
   filter: ReplayFilter,
   ofKey: readonly ReplayRow[] = [],
 ): SurveyedMessages['verdict'] | undefined {
-  if (!isInRange(row, filter)) return undefined
+  if (!isInRange(row, filter) || !isPlanned(row, filter)) return undefined
   const hasContract = filter.contracts?.includes(row.message.contractName) ?? true
   if (row.payload !== 'stored') return hasContract ? 'deleted' : undefined
   if (!hasContract || !hasTopic(row, filter)) return 'unselected'
@@ -72,6 +74,11 @@ export function closestReplayRows<Row extends ReplayRow>(all: readonly Row[]): r
   const stored = rows.filter(({ payload }) => payload === 'stored').sort((a, b) => distance(a) - distance(b))
   const copies = Map.groupBy(stored, nameOf)
   return rows.filter((row) => distance(row) === 0 || (copies.get(nameOf(row))?.[0] ?? row) === row)
+}
+
+function isPlanned({ message, createdAt, endedAt = 0 }: ReplayRow, { plan, group }: ReplayFilter): boolean {
+  const publishedAt = group === undefined && message.replayId === undefined ? endedAt : 0
+  return plan === undefined || Math.floor(Math.max(createdAt, publishedAt)) <= plan.at.getTime()
 }
 
 function isInRange(

@@ -16,30 +16,36 @@ export interface SurveyedMessages extends ReplaySpan {
 /** Adds messages to a survey. */
 export function addToSurvey(survey: ReplaySurvey, found: SurveyedMessages): ReplaySurvey {
   const { verdict, contractName, topic, count } = found
-  if (verdict === 'retained' || verdict === 'deleted') {
-    const { count: before = 0, firstAt = found.firstAt, lastAt = found.lastAt } = survey[verdict] ?? {}
-    const span: ReplaySpan = {
-      count: before + count,
-      firstAt: found.firstAt < firstAt ? found.firstAt : firstAt,
-      lastAt: found.lastAt > lastAt ? found.lastAt : lastAt,
-    }
-    if (verdict === 'deleted' || !found.hasKey) return { ...survey, [verdict]: span }
-    return {
-      ...survey,
-      retained: span,
-      keyedContracts: [...new Set(survey.keyedContracts).add(contractName)].sort(),
-    }
-  }
-  const omission = {
+  const kind = {
     contractName,
     ...(topic?.startsWith(receiverTopic) === true && { receiver: topic.slice(receiverTopic.length) }),
-    isSuperseded: verdict === 'superseded',
+    count,
   }
-  const omitted = new Map(survey.omitted?.map((one) => [keyOf(one), one]))
-  omitted.set(keyOf(omission), { ...omission, count: count + (omitted.get(keyOf(omission))?.count ?? 0) })
-  return { ...survey, omitted: [...omitted.values()].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) }
+  if (verdict === 'superseded' || verdict === 'unselected')
+    return { ...survey, omitted: addTo(survey.omitted, { ...kind, isSuperseded: verdict === 'superseded' }) }
+  const { count: before = 0, firstAt = found.firstAt, lastAt = found.lastAt } = survey[verdict] ?? {}
+  const span: ReplaySpan = {
+    count: before + count,
+    firstAt: found.firstAt < firstAt ? found.firstAt : firstAt,
+    lastAt: found.lastAt > lastAt ? found.lastAt : lastAt,
+  }
+  if (verdict === 'deleted') return { ...survey, deleted: span }
+  return {
+    ...survey,
+    retained: span,
+    selected: addTo(survey.selected, kind),
+    ...(found.hasKey && { keyedContracts: [...new Set(survey.keyedContracts).add(contractName)].sort() }),
+  }
 }
 
-function keyOf({ contractName, receiver, isSuperseded }: Omit<ReplayOmission, 'count'>): string {
+type Kind = Omit<ReplayOmission, 'isSuperseded'> & { readonly isSuperseded?: boolean }
+
+function addTo<T extends Kind>(kinds: readonly T[] | undefined, added: T): T[] {
+  const byKey = new Map(kinds?.map((one) => [keyOf(one), one]))
+  byKey.set(keyOf(added), { ...added, count: added.count + (byKey.get(keyOf(added))?.count ?? 0) })
+  return [...byKey.values()].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
+}
+
+function keyOf({ contractName, receiver, isSuperseded }: Kind): string {
   return JSON.stringify([contractName, receiver, isSuperseded])
 }

@@ -1,6 +1,6 @@
 /* The replays of a service. Each is one row of the table `replay`, which its steps lock in turn. */
 import type { Axis, Replay, ReplayFilter, ReplayStep, ReplayStore, ReplaySurvey } from '@litebus/core/adapter'
-import { addToSurvey, isUuid } from '@litebus/core/internal'
+import { addToSurvey, filterOfStored, isUuid, storedFilterOf } from '@litebus/core/internal'
 import { operatorsReader } from '../../admin/seen-messages.ts'
 import { isDead, isDone } from '../../database/selection-sql.ts'
 import type { Context } from '../../database/context.ts'
@@ -23,10 +23,11 @@ interface Progress
 
 function progressOf({ doc }: Row): Progress {
   const progress = parsed(doc) as Progress
-  const { from, before } = progress.filter
-  // JSON has turned the times into texts.
-  const times = { ...(from && { from: new Date(from) }), ...(before && { before: new Date(before) }) }
-  return { ...progress, filter: { ...progress.filter, ...times } }
+  return { ...progress, filter: filterOfStored(progress.filter) }
+}
+
+function documentOf(progress: Progress): string {
+  return jsonLiteral({ ...progress, filter: storedFilterOf(progress.filter) })
 }
 
 function replayOf(row: Row, { after, to, pending, ...rest }: Progress = progressOf(row)): Replay {
@@ -51,7 +52,7 @@ export function createReplayStore({ inbox, outbox }: Axes): ReplayStore {
       const progress: Progress = { actor, reason, filter, ...counts, after: 0, to, pending: [] }
       await inbox.maintenance.write(
         'begin a replay',
-        `INSERT INTO ${table} VALUES (${binary(id)}, ${now}, ${jsonLiteral(progress)})`,
+        `INSERT INTO ${table} VALUES (${binary(id)}, ${now}, ${documentOf(progress)})`,
       )
     },
     async advance(id, given) {
@@ -151,7 +152,7 @@ async function advance(
   }
   const isIdle = position === before.after && awaited.length === before.pending.length
   if (!isIdle)
-    own.defer(`UPDATE ${t.replay} FORCE INDEX (PRIMARY) SET doc = ${jsonLiteral(progress)} WHERE ${isOwn}`)
+    own.defer(`UPDATE ${t.replay} FORCE INDEX (PRIMARY) SET doc = ${documentOf(progress)} WHERE ${isOwn}`)
   return { replay: replayOf(row, progress), queued: seqs.length, isIdle }
 }
 

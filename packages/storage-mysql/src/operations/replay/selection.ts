@@ -47,7 +47,7 @@ export interface Judged extends Candidate {
 const windowSize = 20_000
 const mostRows = 2000
 
-const columns = `seq, lane, size, created_at, metadata, digest IS NULL AS has_payload,
+const columns = `seq, lane, size, created_at, ended_at, metadata, digest IS NULL AS has_payload,
   CASE WHEN ${isDone} THEN 'done' WHEN ${isDead} THEN 'dead' ELSE 'queue' END AS location`
 
 function candidateOf(row: Row): Candidate {
@@ -57,6 +57,7 @@ function candidateOf(row: Row): Candidate {
     // A sender that has not committed may have inserted the message, and not yet its queue row.
     sequence: integerOrNull(row.seq) ?? Infinity,
     createdAt: message.createdAt.getTime(),
+    endedAt: integer(row.ended_at) / 1000,
     payload: integer(row.has_payload) === 1 ? 'stored' : 'deleted',
     place: text(row.location) as Candidate['place'],
     lane: nameOrNull(row.lane),
