@@ -4,11 +4,12 @@ import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
 import type { RunParts, StepRules } from './run-parts.ts'
 
 /**
- * The interval at which a run writes the name of its running step to the store, if that name has changed. A run that
- * is shorter than this interval never writes a running step.
+ * The interval at which a run writes its running steps to the store. It does so only if another one has started last, or if one
+ * has run for a whole interval without being recorded. A run that is shorter than this interval never writes a running step.
  */
 const checkMs = 1000
 const maxNameLength = 1000
+const maxRunning = 100
 
 /**
  * Records the running step at intervals, and then the wait or failure with which the run ends. Returns
@@ -26,12 +27,18 @@ export async function recordingCurrentStep<TTransaction>(
       .catch((error: unknown) => {
         warn('the current step of a workflow could not be recorded', errorFields(error))
       }))
-  const watch = (recorded?: string): Timer =>
+  const watch = (recorded?: CurrentStep): Timer =>
     clock.schedule(checkMs, () => {
       if (run.isInterrupted) return
-      const name = run.runningStep
-      if (name !== undefined && name !== recorded) void write({ name, activity: 'running' })
-      timer = watch(name)
+      const all = run.runningSteps
+      const [name, running] = [all.at(-1)?.name, all.slice(0, maxRunning)]
+      const known = new Map(recorded?.running?.map((one) => [one.name, one.startedAt]))
+      const isNew =
+        name !== recorded?.name ||
+        running.some((one) => known.get(one.name) !== one.startedAt && clock.now() - one.startedAt >= checkMs)
+      const current = name === undefined ? undefined : ({ name, activity: 'running', running } as const)
+      if (isNew && current !== undefined) void write(current)
+      timer = watch(isNew ? current : recorded)
     })
   let timer = watch()
   const end = await outcome.then(
@@ -69,7 +76,8 @@ function lastWait<TTransaction>(
   if (limited !== undefined && (limits.waitingSince(limited) ?? 0) >= (step?.startedAt ?? 0))
     return { name: limited, activity: 'limit' }
   if (step === undefined) return undefined
-  const { name, kind, signals, dueAt } = step
-  const activity = kind === 'step' ? 'retry' : kind === 'children' ? kind : signals ? 'signal' : 'sleep'
+  const { name, kind, signals, dueAt, failureCode } = step
+  const ofWork = failureCode === undefined ? 'postponed' : 'retry'
+  const activity = kind === 'step' ? ofWork : kind === 'children' ? kind : signals ? 'signal' : 'sleep'
   return { name, activity, ...(dueAt !== undefined && { until: new Date(dueAt) }) }
 }

@@ -144,6 +144,8 @@ export class WorkflowRun {
   readonly #replay: Replay
   readonly #over: PromiseWithResolvers<RunOutcome> = Promise.withResolvers()
   readonly #running = new Set<Call>()
+  /** When each call has last begun to run. */
+  readonly #runningSince = new WeakMap<Call, number>()
   readonly #waiting = new Set<Waiting>()
   /** The abort signals that the function has passed to its calls. The run listens to them until it ends. */
   readonly #signals = new Set<AbortSignal>()
@@ -191,9 +193,11 @@ export class WorkflowRun {
     return this.signal.aborted || this.#options.context.stopping.aborted
   }
 
-  /** Name of the running step that started last. */
-  get runningStep(): string | undefined {
-    return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
+  /** The running steps, in the order of their starts. */
+  get runningSteps(): Pick<StepRecord, 'name' | 'startedAt'>[] {
+    return [...this.#running]
+      .filter(({ kind, isReplay }) => kind === 'step' && !isReplay)
+      .map((call) => ({ name: call.name, startedAt: this.#runningSince.get(call) ?? 0 }))
   }
 
   /**
@@ -402,6 +406,7 @@ export class WorkflowRun {
   }
 
   #markRunning(call: Call): void {
+    this.#runningSince.set(call, this.#options.clock.now())
     if (this.#running.add(call).size === 1) this.#options.onBusy(true)
   }
 
