@@ -2,6 +2,7 @@
 import { defineWorkflow, type BusOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createOperations, type MessageSelection } from '@litebus/operations'
 import { openConsole } from '../../../packages/console/test/arrange.ts'
 import type { DatabaseKind } from '../storages/test-database.ts'
@@ -39,6 +40,10 @@ export async function openEveryState(kind: DatabaseKind, more: Partial<BusOption
         if (fate === 'has a child') await run('notify', mail, 'retries')
         if (fate === 'leaves a child')
           await Promise.all([run('notify', mail, 'retries'), step('ship', () => call('fails'))])
+        const failing = Number(/^has (\d+) failed children$/u.exec(fate)?.[1] ?? 0)
+        await Promise.all(
+          Array.from({ length: failing }, (_, index) => run(`part ${String(index)}`, mail, 'fails')),
+        )
         return fate === 'rejects' ? call('fails') : undefined
       },
     }),
@@ -69,6 +74,39 @@ export async function openEveryState(kind: DatabaseKind, more: Partial<BusOption
     pages: billing.scope.use(openConsole(options)),
     act: (action: 'cancel' | 'skip', selection: MessageSelection) =>
       operations.act({ action, ...selection }, by),
+    /** Resolves once the clock of the store is in a later millisecond, which is the precision of a plan. */
+    async passMillisecond(): Promise<void> {
+      const { now } = await billing.storage.timers.state()
+      while ((await billing.storage.timers.state()).now <= now + 1);
+    },
+    /** Stores commands in the outbox. */
+    async queueCommands(count: number, orderingKey: string): Promise<void> {
+      const command = {
+        contractName: 'charge',
+        contractVersion: 1,
+        body: Buffer.from('1'),
+        topic: 'service:bank',
+      }
+      await billing.storage.outbox.append(
+        Array.from({ length: count }, () => ({ ...command, id: uuidV7(), orderingKey })),
+      )
+    },
+    /** Does the work of a relay, and returns the ids that it has published. */
+    async relay(): Promise<string[]> {
+      const { outbox } = billing.storage
+      const ids: string[] = []
+      for (;;) {
+        const { envelopes } = await outbox.lease({
+          owner: 'relay',
+          limit: 100,
+          leaseMs: hourMs,
+          maxAttempts: 9,
+        })
+        if (envelopes.length === 0) return ids
+        await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
+        ids.push(...envelopes.map(({ message }) => message.id))
+      }
+    },
     /** Runs the handlers until something has ended, as a redrive needs for its stages. */
     async whileHandling<T>(pending: Promise<T>): Promise<T> {
       const state = { isPending: true }

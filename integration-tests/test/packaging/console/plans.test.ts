@@ -13,6 +13,7 @@ import {
 } from '../../../support/operations/every-state.ts'
 import { by } from '../../../support/operations/in-memory.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { eventually } from '../../../support/services/eventually.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 await describeWithServices('an action does what its page says', ['chromium'], (services) => {
@@ -50,6 +51,22 @@ await describeWithServices('an action does what its page says', ['chromium'], (s
     await page.getByLabel('Reason').fill('incident')
     if (count !== undefined) await page.getByLabel(`Type ${String(count)} to confirm`).fill(String(count))
     await navigate(page.locator('form[method=post] button').click())
+  }
+
+  /** Confirms a plan, whose response never arrives. */
+  async function loseResponse(count?: number): Promise<void> {
+    await page.route(
+      (url) => url.searchParams.has('action-id'),
+      async (route) => {
+        await route.fetch({ headers: { ...route.request().headers(), 'sec-fetch-site': 'same-origin' } })
+        await route.abort()
+      },
+      { times: 1 },
+    )
+    await page.getByLabel('Reason').fill('incident')
+    if (count !== undefined) await page.getByLabel(`Type ${String(count)} to confirm`).fill(String(count))
+    await page.locator('form[method=post] button').click()
+    await sees('The console did not answer')
   }
 
   it('redrives all dead letters of a search, and neither skipped nor cancelled ones', async () => {
@@ -122,5 +139,77 @@ await describeWithServices('an action does what its page says', ['chromium'], (s
     await confirm()
     await sees('Done: 1 message cancelled.')
     expect(await idsOf({ ids: [id], state: 'cancelled' })).toEqual([id])
+  })
+
+  it('redrives the parent of two failed children, and says so', async () => {
+    const correlationId = 'two-children'
+    const id = await send(order, 'has 2 failed children', { correlationId })
+    await page.goto(`${address}?page=messages&state=parked&contract=mail&correlation-id=${correlationId}`)
+    await open('Redrive all…')
+    await sees('Redrive 2 dead letters and 1 relative')
+    service.provider.isRepaired = true
+    await confirm(3)
+    await service.whileHandling(sees('Finished: 2 of 2'))
+    await service.bus.runUntilIdle()
+    service.provider.isRepaired = false
+    expect(await idsOf({ ids: [id], state: 'succeeded' })).toEqual([id])
+    await open('Audit')
+    expect(await page.locator('tbody tr').first().innerText()).toMatch(/2 dead letters.*redriven too: 1/su)
+  })
+
+  it('replays the messages of its plan once, although more are published and it is submitted twice', async () => {
+    await service.queueCommands(9, 'account')
+    const planned = await service.relay()
+    await page.goto(`${address}?page=replay`)
+    await page.getByLabel('To the service').fill('bank')
+    await press('Show the plan')
+    await sees('9 messages would be replayed')
+    expect(await page.locator('tbody tr', { hasText: 'charge' }).last().innerText()).toMatch(
+      /charge\s+bank\s+9/u,
+    )
+    await service.passMillisecond()
+    await service.queueCommands(5, 'account')
+    await service.relay()
+    await loseResponse(9)
+    await confirm(9)
+    const replayed: string[] = []
+    await eventually(async () => {
+      replayed.push(...(await service.relay()))
+      expect((await service.operations.replays()).items).toMatchObject([{ isFinished: true }])
+    })
+    expect(replayed).toEqual(planned)
+  })
+
+  it('moves a timer to the time of the plan that was confirmed last, also after a lost response', async () => {
+    await service.bus.schedule(mail, 'succeeds', { key: 'renewal', at: new Date('2090-01-01') })
+    await page.goto(`${address}?page=schedules`)
+    await open('Move timer…')
+    await page.getByLabel('New time in UTC').fill('2090-05-01T09:00')
+    await press('Apply')
+    await sees('due at 1 Jan 2090, 00:00:00 UTC, and will be due at 1 May 2090, 09:00:00 UTC')
+    await loseResponse()
+    await page.getByLabel('New time in UTC').fill('2090-06-01T09:00')
+    await press('Apply')
+    await sees('due at 1 May 2090, 09:00:00 UTC, and will be due at 1 Jun 2090, 09:00:00 UTC')
+    await confirm()
+    await sees('Its new time is 1 Jun 2090, 09:00:00 UTC')
+    expect((await service.operations.timers({ key: 'renewal' })).items).toMatchObject([
+      { dueAt: new Date('2090-06-01T09:00Z') },
+    ])
+  })
+
+  it('finds dead letters from the tab of unfinished messages, and keeps its filters without a match', async () => {
+    const id = await send(mail, 'fails', { orderingKey: 'searched' })
+    await page.goto(`${address}?page=messages&key=searched`)
+    const search = async (text: string): Promise<void> => {
+      await page.getByLabel('Search this list').fill(text)
+      await press('Search')
+    }
+    await search('DECLINED')
+    await page.locator(`input[value="${id}"]`).waitFor()
+    await search('nothing of the kind')
+    await sees('No message with these filters matches')
+    await sees('Ordering key: searched')
+    await page.locator(`input[value="${id}"]`).waitFor()
   })
 })
