@@ -91,7 +91,7 @@ export async function openEveryState(kind: DatabaseKind, more: Partial<BusOption
         Array.from({ length: count }, () => ({ ...command, id: uuidV7(), orderingKey })),
       )
     },
-    /** Does the work of a relay, and returns the ids that it has published. */
+    /** Does the work of a relay, and returns the ids of those commands that it has published. */
     async relay(): Promise<string[]> {
       const { outbox } = billing.storage
       const ids: string[] = []
@@ -104,7 +104,7 @@ export async function openEveryState(kind: DatabaseKind, more: Partial<BusOption
         })
         if (envelopes.length === 0) return ids
         await outbox.settle(envelopes.map(({ lease }) => ({ kind: 'succeeded', lease })))
-        ids.push(...envelopes.map(({ message }) => message.id))
+        ids.push(...envelopes.flatMap(({ message }) => (message.contractName === 'charge' ? message.id : [])))
       }
     },
     /** Runs the handlers until something has ended, as a redrive needs for its stages. */

@@ -118,7 +118,10 @@ const ofBus: Record<string, Arrange> = {
 }
 
 const act = (caller: Caller, action: Action) => orGone(operationsOf(caller).act(action, by))
-const actions: Record<Exclude<Action['action'], 'redrive' | 'rerun' | 'signal' | 'send'>, Arrange> = {
+const actions: Record<
+  Exclude<Action['action'], 'redrive' | 'rerun' | 'signal' | 'send' | 'replay' | `${string}Limits`>,
+  Arrange
+> = {
   runNow: on(delayed, (caller, id) => act(caller, { action: 'runNow', ids: [id] })),
   cancel: on(delayed, (caller, id) => act(caller, { action: 'cancel', ids: [id] })),
   skip: on(deadLetter, (caller, id) => act(caller, { action: 'skip', ids: [id] })),

@@ -42,7 +42,12 @@ describe('permissions', () => {
   it.each([
     ['an unknown user', () => undefined, [...pages.keys()], [...actions.keys()]],
     ['a user without view', without('view'), [...pages.keys()], [...actions.keys()]],
-    ['a user without payloads', without('payloads'), ['payload', 'step-value', 'correct'], ['correct']],
+    [
+      'a user without payloads',
+      without('payloads'),
+      ['payload', 'output', 'step-value', 'correct'],
+      ['correct'],
+    ],
     [
       'a user without act',
       without('act'),

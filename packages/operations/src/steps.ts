@@ -205,7 +205,7 @@ function unstoredSteps(
       name,
       kind: 'step',
       startedAt: new Date(start ?? last),
-      ...(start === undefined && { isStartUnknown: true }),
+      ...(start === undefined && { isStartUnknown: true as const }),
     }) as const
   if (running.size > 0)
     return [...running].flatMap(([name, start]) =>

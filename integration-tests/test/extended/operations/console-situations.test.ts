@@ -8,11 +8,12 @@ import { defineHandler, silentLogger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
+import { postgresStorage } from '@litebus/storage-postgres'
 import { openConsole, urlIn } from '../../../../packages/console/test/arrange.ts'
 import { openBusyWorkflows, task } from '../../../support/operations/busy-workflows.ts'
 import { mail, openEveryState } from '../../../support/operations/every-state.ts'
 import { job, openBilling, openInstallation, writeGrants } from '../../../support/operations/installation.ts'
-import { openShop, partitionsAt, task as shopTask } from '../../../support/operations/partitioned-shop.ts'
+import { openShop, task as shopTask } from '../../../support/operations/partitioned-shop.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
@@ -38,9 +39,12 @@ describe(`the console on ${databaseKind}`, () => {
     await pages.shows(pageOf(id), 'its rateLimit of 1 per 60 s')
     expect(await pages.text('?page=messages&why=limited')).toContain(id.slice(-8))
     await pages.shows(await confirm(pages, `?page=cancel&id=${id}`), 'Done: 1 message cancelled')
-    await eventually(async () => {
-      expect(await pages.text('?page=groups')).not.toContain('step waiting')
-    })
+    await eventually(
+      async () => {
+        expect(await pages.text('?page=groups')).not.toContain('step waiting')
+      },
+      { expectation: 'the effect of the action' },
+    )
     expect(calls).toEqual([first.id])
 
     await bus.send(task, 'holds')
@@ -55,7 +59,7 @@ describe(`the console on ${databaseKind}`, () => {
   it('moves and cancels a recurring timer', async () => {
     await using service = await openEveryState(databaseKind)
     const { bus, pages, operations } = service
-    await scheduleRecurring(bus, mail, 'succeeds', { key: 'digest', everyMs: 86_400_000 })
+    await scheduleRecurring(bus, mail, 'succeeds', { key: 'digest', everyMs: 86_400_000, missed: 'once' })
     const plan = '?page=moveTimer&contract=mail&key=digest&to=2090-05-01T09:00'
     expect(await pages.text(plan)).toContain('will be due at 1 May 2090, 09:00:00 UTC')
     await confirm(pages, plan)
@@ -87,9 +91,12 @@ describe(`the console on ${databaseKind}`, () => {
     for (const _ of [1, 2])
       expect((await pages.post(target, { reason: 'index', count: '1' })).status).toBe(303)
     expect(await pages.shows('?page=replays', 'Finished 1 0')).not.toMatch(/To the handler.*To the handler/u)
-    await eventually(() => {
-      expect(indexed.toSorted()).toEqual(['new', 'old'])
-    })
+    await eventually(
+      () => {
+        expect(indexed.toSorted()).toEqual(['new', 'old'])
+      },
+      { expectation: 'the effect of the action' },
+    )
   })
 
   it('says where a dead letter of the outbox goes', async () => {
@@ -169,7 +176,11 @@ it('acts with a separate operator role that has the grants of the manual', async
   const role = await installation.createRole(writeGrants)
   const bus = await installation.start()
   const { id } = await bus.send(job, 'later', { afterMs: 3_600_000 })
-  await using storage = installation.open({ connection: role.url, logger: silentLogger })
+  await using storage = postgresStorage({
+    connection: role.url,
+    schema: 'litebus_billing',
+    logger: silentLogger,
+  })
   await using pages = openConsole({ storage, credentials: undefined as never })
   await pages.shows(await confirm(pages, '?page=limits&group=default&concurrency=2'), 'Done: 1 group')
   await pages.shows(await confirm(pages, `?page=purge&id=${id}`), 'Done: 1 message deleted')
@@ -179,7 +190,7 @@ it('redrives and changes limits in all partitions, once for two submits', async 
   await using shop = await openShop()
   const bus = await shop.start()
   for (const tenantId of ['eu:a', 'us:b']) await bus.send(shopTask, 'bad', { tenantId })
-  const storage = shop.scope.use(partitionsAt(shop.urls) as ReturnType<typeof partitionsAt> & AsyncDisposable)
+  const { storage } = bus
   await using pages = openConsole({ storage })
   await pages.shows(redriveAll, '2 dead letters would be redriven')
   shop.failing.clear()

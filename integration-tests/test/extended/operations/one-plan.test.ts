@@ -328,7 +328,7 @@ describe(`a plan in ${databaseKind}`, () => {
           const correlationId = uuidV7()
           const parent = await failedFamily(children, correlationId)
           const selection = { correlationId, contract: 'mail', state: 'parked' } as const
-          const flags = ['--correlation-id', correlationId, '--contract', 'mail', ...asOperator]
+          const flags = ['--correlation-id', correlationId, '--contract', 'mail', '--all', ...asOperator]
           const request = {
             action: { action: 'redrive', ...selection },
             url: selectionUrl('redrive', selection),
@@ -375,12 +375,15 @@ describe(`a plan in ${databaseKind}`, () => {
             const id = replays[0]?.id ?? ''
             const replayed: string[] = []
             const running = operations.resumeReplay(id)
-            await eventually(async () => {
-              replayed.push(...(await relay()))
-              expect((await operations.resumeReplay(id, { signal: AbortSignal.abort() })).isFinished).toBe(
-                true,
-              )
-            })
+            await eventually(
+              async () => {
+                replayed.push(...(await relay()))
+                expect((await operations.resumeReplay(id, { signal: AbortSignal.abort() })).isFinished).toBe(
+                  true,
+                )
+              },
+              { expectation: 'the end of the replay' },
+            )
             await running
             answers.push(await submit())
             expect(answers).toEqual(Array(3).fill(inConsole ? 303 : id))
@@ -440,13 +443,19 @@ describe(`a plan in ${databaseKind}`, () => {
         fc.property(fc.constantFrom('to', 'key'), fc.boolean(), async (changed, isSimultaneous) => {
           const { bus, operations } = service
           const [key, otherKey] = [uuidV7(), uuidV7()]
-          const [first, may, june] = [new Date('2090-01-01'), new Date('2090-05-01'), new Date('2090-06-01')]
-          for (const one of [key, otherKey]) await bus.schedule(mail, 'succeeds', { key: one, at: first })
+          const [may, june] = [new Date('2090-05-01'), new Date('2090-06-01')]
+          for (const one of [key, otherKey])
+            await bus.schedule(mail, 'succeeds', { key: one, afterMs: 1000 * hourMs })
+          const dueAt = async (one: string) => (await operations.timers({ key: one })).items[0]?.dueAt
+          const before = new Map([
+            [key, await dueAt(key)],
+            [otherKey, await dueAt(otherKey)],
+          ])
           const action = { action: 'moveTimer', contract: 'mail', key, to: may } as const
           const other = { ...action, ...(changed === 'to' ? { to: june } : { key: otherKey }) }
           const { bounds, notes } = await operations.preview(action)
           expect(notes).toEqual([
-            { code: 'timerMoves', values: { from: first.toISOString(), to: may.toISOString() } },
+            { code: 'timerMoves', values: { from: before.get(key)?.toISOString(), to: may.toISOString() } },
           ])
           const lost = operations.act(action, { ...bounds, ...by })
           if (!isSimultaneous) await lost
@@ -456,9 +465,7 @@ describe(`a plan in ${databaseKind}`, () => {
             { reason: { refusal: { code: 'idOfOtherAction' } } },
           ])
           for (const one of [key, otherKey])
-            expect((await operations.timers({ key: one })).items).toMatchObject([
-              { dueAt: one === winner.key ? winner.to : first },
-            ])
+            expect(await dueAt(one)).toEqual(one === winner.key ? winner.to : before.get(one))
         }),
         settings,
       ))

@@ -173,22 +173,26 @@ await describeWithServices('an action does what its page says', ['chromium'], (s
     await loseResponse(9)
     await confirm(9)
     const replayed: string[] = []
-    await eventually(async () => {
-      replayed.push(...(await service.relay()))
-      expect((await service.operations.replays()).items).toMatchObject([{ isFinished: true }])
-    })
+    await eventually(
+      async () => {
+        replayed.push(...(await service.relay()))
+        expect((await service.operations.replays()).items).toMatchObject([{ isFinished: true }])
+      },
+      { expectation: 'the end of the replay' },
+    )
     expect(replayed).toEqual(planned)
   })
 
   it('moves a timer to the time of the plan that was confirmed last, also after a lost response', async () => {
-    await service.bus.schedule(mail, 'succeeds', { key: 'renewal', at: new Date('2090-01-01') })
+    await service.bus.schedule(mail, 'succeeds', { key: 'renewal', afterMs: 3_600_000 })
     await page.goto(`${address}?page=schedules`)
     await open('Move timer…')
     await page.getByLabel('New time in UTC').fill('2090-05-01T09:00')
     await press('Apply')
-    await sees('due at 1 Jan 2090, 00:00:00 UTC, and will be due at 1 May 2090, 09:00:00 UTC')
+    await sees('and will be due at 1 May 2090, 09:00:00 UTC')
     await loseResponse()
     await page.getByLabel('New time in UTC').fill('2090-06-01T09:00')
+    expect(await page.getByRole('button', { name: 'Move timer' }).isDisabled()).toBe(true)
     await press('Apply')
     await sees('due at 1 May 2090, 09:00:00 UTC, and will be due at 1 Jun 2090, 09:00:00 UTC')
     await confirm()

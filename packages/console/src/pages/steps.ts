@@ -75,12 +75,13 @@ export async function stepsSection(
     assumesHandlerName && unknownHandlerName(),
     tag(
       hasValues ? 'ol.steps.with-values' : 'ol.steps',
-      tag(
-        'li',
-        detail(`From ${formatTime(new Date(axis.from))}`),
-        scaleOf(axis),
-        hasValues && tag('small.value', 'Value'),
-      ),
+      steps.some(({ isStartUnknown }) => isStartUnknown !== true) &&
+        tag(
+          'li',
+          detail(`From ${formatTime(new Date(axis.from))}`),
+          scaleOf(axis),
+          hasValues && tag('small.value', 'Value'),
+        ),
       rows,
     ),
     axis.isShortened && detail('Long waits are drawn shorter than they were.'),

@@ -68,6 +68,16 @@ export function client(): void {
     all.indeterminate = !all.checked && rows.some((row) => row.checked)
   })
 
+  // A field of a plan that was changed, but not applied, would make its user confirm something else than they see.
+  document.addEventListener('input', (event) => {
+    if ((event.target as Element).closest('main form:not([method=post])') === null) return
+    const form = document.querySelector('.plan-page form[method=post]')
+    form?.querySelector('button')?.setAttribute('disabled', '')
+    form
+      ?.querySelector('[role=alert]')
+      ?.replaceChildren('You have changed a field. Apply it to see the new plan.')
+  })
+
   // A page that the browser has kept for Back still has what was typed before it was left.
   addEventListener('pageshow', (event) => {
     if (event.persisted) document.querySelector<HTMLFormElement>('form.filter-bar')?.reset()

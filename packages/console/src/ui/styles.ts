@@ -71,7 +71,7 @@ input { accent-color: var(--info) }
 select, textarea, input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
 .button, button { cursor: pointer; font-weight: 500 }
 .button:hover, button:hover, .button[aria-current] { border-color: var(--info); color: var(--info); text-decoration: none }
-button.primary { justify-self: start; border-color: var(--info); background: var(--info); color: var(--card) }
+button.primary { justify-self: start; white-space: normal; border-color: var(--info); background: var(--info); color: var(--card) }
 .button.danger, button.danger { border-color: color-mix(in srgb, var(--bad) 45%, var(--card)); color: var(--bad) }
 .button.danger:hover, button.danger:hover, button.primary.danger { border-color: var(--bad); background: var(--bad); color: var(--card) }
 button:disabled { opacity: .5; cursor: progress }

@@ -153,6 +153,7 @@ it('links to every page within its service, and shows text as text on each', asy
   const found = await crawl('?page=overview')
   const reached = [...found.keys()].map((url) => new URLSearchParams(url).get('page'))
   expect([...pages.keys()].filter((page) => !reached.includes(page))).toEqual([
+    'output',
     'step-value',
     'signal',
     'signals',

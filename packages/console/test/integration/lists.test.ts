@@ -10,14 +10,26 @@ describe('the search field of a list', () => {
     [' k ', 'key=k'],
     ['acme', 'tenant=acme'],
     ['CLOSED', 'error=CLOSED'],
-    ['unknown', 'key=unknown'],
-    ['00000000-0000-7000-8000-00000000000A', 'id=00000000-0000-7000-8000-00000000000a'],
   ])('turns "%s" into the filter %s', async (text, filter) => {
     await using service = await startService(storageKind)
     await service.park(1, { orderingKey: 'k', tenantId: 'acme' })
     const { get } = openConsole({ storage: service.storage, service: 'shop' })
     const { headers } = await get(`${list}&group=&find=${encodeURIComponent(text)}`)
     expect(headers.get('location')).toBe(`?page=messages&axis=inbox&state=parked&${filter}&service=shop`)
+  })
+
+  it('leads to the tab that has a match, and leaves the list as it is without one', async () => {
+    await using service = await startService(storageKind)
+    const [id = ''] = await service.park(1, { orderingKey: 'k' })
+    const { get, text } = openConsole({ storage: service.storage })
+    for (const [wanted, filter] of [
+      ['CLOSED', 'error=CLOSED'],
+      [id.toUpperCase(), `id=${id}`],
+    ] as const)
+      expect((await get(`?page=messages&find=${wanted}`)).headers.get('location')).toContain(filter)
+    expect(await text(`${list}&key=k&find=unknown`)).toMatch(
+      /Ordering key: +k .*No message with these filters matches.*1 row/u,
+    )
   })
 
   it('is followed by the active filters, each of which removes itself', async () => {

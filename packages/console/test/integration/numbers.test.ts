@@ -94,7 +94,9 @@ it('counts a parent that is redriven with its child in the plan, the result and 
     },
     { expectation: 'the result' },
   )
-  expect(await ops.text('?page=audit')).toMatch(/3 dead letters contract \S+ship/u)
+  expect(await ops.text('?page=audit')).toMatch(
+    /2 dead letters Parents and child jobs that were redriven too: 1\. contract \S+ship/u,
+  )
 })
 
 it('counts a child that is cancelled with its parent in the plan, the result and the audit', async () => {

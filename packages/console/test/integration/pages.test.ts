@@ -19,7 +19,7 @@ describe('pages', () => {
       const response = await get(`?page=${page}&axis=inbox&id=${id}&q=k`)
       expect([page, response.status]).toEqual([
         page,
-        /Timer|limits|runSchedule|unsubscribe|[sS]aga$/u.test(page)
+        /cancelTimer|limits|runSchedule|unsubscribe|[sS]aga$/u.test(page)
           ? 400
           : ({ 'step-value': 404, signal: 409 }[page] ?? 200),
       ])

@@ -96,6 +96,6 @@ it('says to repeat a rerun that has missed a workflow', async () => {
   await service.bus.storage.inbox.purge({ ids: [leaves.id], states: ['awaiting'] })
   const response = await post(target, { reason: 'repair', count: '2' })
   expect(await html(String(response.headers.get('location')))).toMatch(
-    /1 message no longer matched\. Repeat/u,
+    /Incomplete: .*no longer matched: 1\..*Repeat/u,
   )
 })

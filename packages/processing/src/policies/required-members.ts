@@ -172,6 +172,7 @@ export const storageMembers: Members<{
     backlogs: true,
     activity: true,
     oldestPayloadAgeMs: true,
+    claims: { claim: true, release: true, effectsOf: true },
     instances: true,
     timers: true,
     reruns: { examine: true, countExpired: true, countSent: true, countOvertakenCopies: true, queue: true },
