@@ -402,6 +402,8 @@ describe(`a plan in ${databaseKind}`, () => {
           async (tool, max, seconds) => {
             const { operations, pages, cli } = service
             const [group, reason, before] = ['default', uuidV7(), { max: 1000, perMs: 1000 }]
+            // A test bus is not listed, so only a backlog shows that it has this group.
+            await service.bus.send(mail, 'succeeds', { afterMs: hourMs })
             await operations.setLimits({ group, rateLimit: before, ...by })
             const rateLimit = { max, perMs: seconds * 1000 }
             const action = { action: 'setLimits', group, rateLimit } as const

@@ -136,6 +136,7 @@ const cases: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     const times = { firstAt: createdAt, lastAt: createdAt }
     deepStrictEqual(await replays.survey({ streams: ['orders'] }), {
       retained: { count: 1, ...times },
+      selected: [{ contractName: 'orders.placed', count: 1 }],
       deleted: { count: 2, ...times },
       recordedSince: createdAt,
     })
