@@ -88,7 +88,7 @@ describe(`the console on ${databaseKind}`, () => {
     await using pages = openConsole({ storage: billing.storage })
     const target = await pages.action('?page=replay&group=search')
     await bus.send(job, 'new')
-    for (const _ of [1, 2])
+    for (let submits = 0; submits < 2; submits += 1)
       expect((await pages.post(target, { reason: 'index', count: '1' })).status).toBe(303)
     expect(await pages.shows('?page=replays', 'Finished 1 0')).not.toMatch(/To the handler.*To the handler/u)
     await eventually(
@@ -184,6 +184,7 @@ it('acts with a separate operator role that has the grants of the manual', async
   await using pages = openConsole({ storage, credentials: undefined as never })
   await pages.shows(await confirm(pages, '?page=limits&group=default&concurrency=2'), 'Done: 1 group')
   await pages.shows(await confirm(pages, `?page=purge&id=${id}`), 'Done: 1 message deleted')
+  expect(await storage.inbox.get(id)).toBeUndefined()
 })
 
 it('redrives and changes limits in all partitions, once for two submits', async () => {

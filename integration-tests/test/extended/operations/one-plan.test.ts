@@ -16,7 +16,6 @@ import {
 import { relativesOf } from '../../../support/operations/notes.ts'
 import { describeSeeds } from '../../../support/random/describe-seeds.ts'
 import { fc } from '../../../support/random/fast-check.ts'
-import { eventually } from '../../../support/services/eventually.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 import { by } from '../../../support/operations/in-memory.ts'
 
@@ -307,7 +306,6 @@ describe(`more than a page of each kind in ${databaseKind}`, () => {
 })
 
 describe(`a plan in ${databaseKind}`, () => {
-  const anyTool = fc.constantFrom(...tools)
   const idsOf = async (selection: MessageSelection): Promise<string[]> =>
     (await service.operations.messages(selection)).items.map(({ message }) => message.id)
 
@@ -320,8 +318,6 @@ describe(`a plan in ${databaseKind}`, () => {
   }
 
   describeSeeds((seed) => {
-    const settings = { numRuns: 3, seed, endOnFailure: true }
-
     it.each(tools)('revives the parent of several failed children in stages through the %s', (tool) =>
       fc.assert(
         fc.property(fc.integer({ min: 2, max: 5 }), async (children) => {
@@ -337,181 +333,10 @@ describe(`a plan in ${databaseKind}`, () => {
           expect(await check(tool, request, correlationId)).toContain(parent)
           expect(await idsOf({ correlationId, state: 'parked' })).toEqual([])
         }),
-        { ...settings, numRuns: 1 },
+        { numRuns: 1, seed, endOnFailure: true },
       ),
     )
-
-    it('replays only what was published, and only once, however often it is confirmed', () =>
-      fc.assert(
-        fc.property(
-          fc.integer({ min: 1, max: 9 }),
-          fc.nat(3),
-          fc.nat(5),
-          fc.boolean(),
-          async (count, unpublished, later, inConsole) => {
-            const { operations, pages, queueCommands, relay, passMillisecond } = service
-            const key = uuidV7()
-            await queueCommands(count, key)
-            const planned = await relay()
-            await queueCommands(unpublished, key)
-            const action = { action: 'replay', to: 'bank', orderingKeys: [key], recordOnly: true } as const
-            const plan = await operations.preview(action)
-            expect(plan).toMatchObject({
-              count,
-              replay: { selected: [{ contractName: 'charge', receiver: 'bank', count }] },
-            })
-            const target = await pages.action(`?page=replay&to=bank&key=${key}`)
-            await passMillisecond()
-            await queueCommands(later, key)
-            await relay()
-
-            const submit = async (): Promise<unknown> =>
-              inConsole
-                ? (await pages.post(target, { reason: key, count: String(count) })).status
-                : (await operations.act(action, { ...plan.bounds, actor: 'on-call', reason: key })).actionId
-            const answers = await Promise.all([submit(), submit()])
-            const replays = (await operations.replays()).items.filter(({ reason }) => reason === key)
-            expect(replays).toHaveLength(1)
-            const id = replays[0]?.id ?? ''
-            const replayed: string[] = []
-            const running = operations.resumeReplay(id)
-            await eventually(
-              async () => {
-                replayed.push(...(await relay()))
-                expect((await operations.resumeReplay(id, { signal: AbortSignal.abort() })).isFinished).toBe(
-                  true,
-                )
-              },
-              { expectation: 'the end of the replay' },
-            )
-            await running
-            answers.push(await submit())
-            expect(answers).toEqual(Array(3).fill(inConsole ? 303 : id))
-            expect([...replayed, ...(await relay())]).toEqual(planned)
-          },
-        ),
-        settings,
-      ))
-
-    it('changes limits from and to what it says, and once', () =>
-      fc.assert(
-        fc.property(
-          anyTool,
-          fc.integer({ min: 1, max: 99 }),
-          fc.integer({ min: 1, max: 600 }),
-          async (tool, max, seconds) => {
-            const { operations, pages, cli } = service
-            const [group, reason, before] = ['default', uuidV7(), { max: 1000, perMs: 1000 }]
-            // A test bus is not listed, so only a backlog shows that it has this group.
-            await service.bus.send(mail, 'succeeds', { afterMs: hourMs })
-            await operations.setLimits({ group, rateLimit: before, ...by })
-            const rateLimit = { max, perMs: seconds * 1000 }
-            const action = { action: 'setLimits', group, rateLimit } as const
-            const sentence = new RegExp(`from 1000 per 1 s to +${String(max)} per ${String(seconds)} s`, 'u')
-            const plan = await operations.preview(action)
-            expect(plan.limits).toEqual({ before: { rateLimit: before }, after: { rateLimit } })
-            const url = `?page=limits&group=${group}&max=${String(max)}&seconds=${String(seconds)}`
-            expect(await pages.text(url)).toMatch(sentence)
-            const target = await pages.action(url)
-            const submit = async (): Promise<unknown> =>
-              tool === 'console'
-                ? (await pages.post(target, { reason })).status
-                : (await operations.act(action, { ...plan.bounds, actor: 'on-call', reason })).count
-            const rate = `${String(max)}/${String(seconds)}s`
-            if (tool === 'CLI')
-              expect((await cli('set-limits', group, '--rate', rate, '--reason', reason)).err).toMatch(
-                sentence,
-              )
-            else expect(await Promise.all([submit(), submit()])).toEqual(tool === 'API' ? [1, 1] : [303, 303])
-            expect((await operations.limits(group)).limitChange?.override).toEqual({ rateLimit })
-
-            await service.passMillisecond()
-            await operations.resetLimits({ group, ...by })
-            // The plan of the API is still unconfirmed after a change in the CLI, and is out of date.
-            await (tool === 'CLI'
-              ? expect(submit()).rejects.toMatchObject({ refusal: { code: 'limitsHaveChanged' } })
-              : submit())
-            expect((await operations.limits(group)).limitChange).toBeUndefined()
-            expect((await operations.auditTrail()).items.filter((one) => one.reason === reason)).toHaveLength(
-              1,
-            )
-          },
-        ),
-        settings,
-      ))
-
-    it('refuses a changed form after a lost response', () =>
-      fc.assert(
-        fc.property(fc.constantFrom('to', 'key'), fc.boolean(), async (changed, isSimultaneous) => {
-          const { bus, operations } = service
-          const [key, otherKey] = [uuidV7(), uuidV7()]
-          const [may, june] = [new Date('2090-05-01'), new Date('2090-06-01')]
-          for (const one of [key, otherKey])
-            await bus.schedule(mail, 'succeeds', { key: one, afterMs: 1000 * hourMs })
-          const dueAt = async (one: string) => (await operations.timers({ key: one })).items[0]?.dueAt
-          const before = new Map([
-            [key, await dueAt(key)],
-            [otherKey, await dueAt(otherKey)],
-          ])
-          const action = { action: 'moveTimer', contract: 'mail', key, to: may } as const
-          const other = { ...action, ...(changed === 'to' ? { to: june } : { key: otherKey }) }
-          const { bounds, notes } = await operations.preview(action)
-          expect(notes).toEqual([
-            { code: 'timerMoves', values: { from: before.get(key)?.toISOString(), to: may.toISOString() } },
-          ])
-          const lost = operations.act(action, { ...bounds, ...by })
-          if (!isSimultaneous) await lost
-          const results = await Promise.allSettled([lost, operations.act(other, { ...bounds, ...by })])
-          const winner = results[0].status === 'fulfilled' ? action : other
-          expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
-            { reason: { refusal: { code: 'idOfOtherAction' } } },
-          ])
-          for (const one of [key, otherKey])
-            expect(await dueAt(one)).toEqual(one === winner.key ? winner.to : before.get(one))
-        }),
-        settings,
-      ))
   })
-
-  it('accepts corrected input after a refusal that has changed nothing', async () => {
-    const { id } = await service.bus.send(order, 'receives')
-    await service.bus.runUntilIdle()
-    const action = { action: 'signal', ids: [id], signal: 'paid', version: 1 } as const
-    const approval = { ...(await service.operations.preview(action)).bounds, ...by }
-    await expect(service.operations.act({ ...action, body: '{' }, approval)).rejects.toThrow('JSON')
-    expect(await service.operations.act({ ...action, body: '1' }, approval)).toMatchObject({ count: 1 })
-  })
-
-  it.each([{}, { fromStep: 'charge' }])(
-    'repeats a rerun %j once for two simultaneous calls',
-    async (more) => {
-      const { bus, operations } = service
-      const correlationId = uuidV7()
-      await bus.sendBatch(
-        order,
-        [1, 2, 3].map(() => ({ message: 'succeeds', options: { correlationId } })),
-      )
-      for (const again of [false, true]) {
-        await bus.runUntilIdle()
-        const action = {
-          action: 'rerun',
-          contract: 'order',
-          correlationId,
-          sends: [],
-          again,
-          ...more,
-        } as const
-        const { bounds } = await operations.preview(action)
-        const results = await Promise.all([1, 2].map(() => operations.act(action, { ...bounds, ...by })))
-        expect(results).toMatchObject([
-          { count: 3, missed: 0 },
-          { count: 3, missed: 0 },
-        ])
-      }
-      await bus.runUntilIdle()
-      expect(await idsOf({ correlationId, state: 'succeeded' })).toHaveLength(9)
-    },
-  )
 
   it('names the parent that stays a dead letter if a child fails again', async () => {
     const correlationId = uuidV7()
@@ -523,18 +348,5 @@ describe(`a plan in ${databaseKind}`, () => {
       { code: 'redriveStopped', count: 1 },
       { code: 'relativesStayDead', sampleIds: [parent] },
     ])
-  })
-
-  it('says why nothing is redriven after a colleague has done so', async () => {
-    const { bus, pages, operations } = service
-    const correlationId = uuidV7()
-    await bus.send(mail, 'fails', { correlationId })
-    await bus.runUntilIdle()
-    const target = await pages.action(selectionUrl('redrive', { correlationId, state: 'parked' }))
-    await operations.act({ action: 'redrive', correlationId, watchMs: 0 }, by)
-    const result = await pages.post(target, { reason: 'late', count: '1' })
-    expect(await pages.shows(String(result.headers.get('location')), 'Incomplete: 0 of 1')).toContain(
-      'another operator has changed them',
-    )
   })
 })

@@ -214,6 +214,6 @@ await describeWithServices('an action does what its page says', ['chromium'], (s
     await search('nothing of the kind')
     await sees('No message with these filters matches')
     await sees('Ordering key: searched')
-    await page.locator(`input[value="${id}"]`).waitFor()
+    expect(await page.locator(`input[value="${id}"]`).count()).toBe(1)
   })
 })

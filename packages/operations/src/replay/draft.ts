@@ -16,9 +16,15 @@ import { replayWarnings } from './warnings.ts'
 
 type Request = ReplayFilter & ReplayReceivers
 
+function filterOf(request: Request): ReplayFilter {
+  const fields = Object.entries(request).filter(([name]) => name === 'plan' || filterNames.includes(name))
+  return definedOptions<ReplayFilter>(Object.fromEntries(fields))
+}
+
 /** The filter of a request, and what is wrong with its receivers. */
-async function prepare(context: Context, { toAll, services, asTyped, ...given }: Request) {
-  const filter = definedOptions<ReplayFilter>(given)
+async function prepare(context: Context, request: Request) {
+  const { toAll, services, asTyped } = request
+  const filter = filterOf(request)
   if (filter.group !== undefined) await requireGroup(context, filter.group)
   return { filter, ...(await checkReceivers(context.store.replays, filter, { toAll, services, asTyped })) }
 }
@@ -40,18 +46,13 @@ export async function planOfReplay(context: Context, request: Request): Promise<
 export async function draftReplay(context: Context, given: ReplayAction, terms: Terms): Promise<Draft> {
   const { replays } = context.store
   const { actionId: id, storedBy: at, left, isPlanned, isPreview } = terms
-  const { action, ratePerSecond, idleTimeoutMs, recordOnly, ...request } = readShape(
-    actionShape,
-    given,
-    filterNames,
-  )
+  const { ratePerSecond, idleTimeoutMs, recordOnly, ...request } = readShape(actionShape, given, filterNames)
   const recorded = isPreview ? undefined : await replays.advance(id, { limit: 1, maxPending: 0 })
   const isNew = recorded === undefined
   // Without a limit, there is nothing to compare, and a long outbox need not be read twice.
   const needsCount = isNew && (isPreview || isPlanned || left < Infinity)
   const plan = needsCount ? await planOfReplay(context, { ...request, plan: { at, count: 0 } }) : undefined
   const count = plan?.retained?.count ?? 0
-  const { toAll, services, asTyped, ...filter } = definedOptions<Request>(request)
   const { refusal } = plan ?? (isNew ? await prepare(context, request) : { refusal: undefined })
   return {
     effects: onSelected('replayed', count),
@@ -66,7 +67,7 @@ export async function draftReplay(context: Context, given: ReplayAction, terms: 
           id,
           actor,
           reason,
-          filter: { ...filter, ...(plan && { plan: { at, count: limit } }) },
+          filter: { ...filterOf(request), ...(plan && { plan: { at, count: limit } }) },
         })
       const replay = await continueReplay(context, id, {
         ratePerSecond,

@@ -1,4 +1,5 @@
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
+import { claimComments } from './claims.ts'
 import { historyTables } from './history.ts'
 import { partitionTables } from './partitions.ts'
 import { sagaTables } from './sagas.ts'
@@ -335,14 +336,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       reason,
     },
   ],
-  action_claim: [
-    "Binds the id of an operator's action to its fields, and lets the calls with that id take turns",
-    {
-      id: 'The id of the action',
-      at: 'Time of the last change, from which the row expires',
-      claim: 'A digest of the fields, the call that has the turn, and the end of that turn',
-    },
-  ],
+  ...claimComments,
   action: [
     "Audit of operators' changes",
     {
