@@ -3,17 +3,18 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from '@jest/globals'
-import { scheduleRecurring } from '@litebus/bus'
-import { defineHandler, silentLogger } from '@litebus/core'
+import { defineWorkflow, scheduleRecurring } from '@litebus/bus'
+import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { openConsole, urlIn } from '../../../../packages/console/test/arrange.ts'
 import { openBusyWorkflows, task } from '../../../support/operations/busy-workflows.ts'
-import { mail, openEveryState } from '../../../support/operations/every-state.ts'
+import { mail, openEveryState, order } from '../../../support/operations/every-state.ts'
 import { job, openBilling, openInstallation, writeGrants } from '../../../support/operations/installation.ts'
 import { openShop, task as shopTask } from '../../../support/operations/partitioned-shop.ts'
+import { encryption } from '../../../support/payloads/keys.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
@@ -97,6 +98,50 @@ describe(`the console on ${databaseKind}`, () => {
       },
       { expectation: 'the effect of the action' },
     )
+  })
+
+  it('says what it cannot read without the encryption key, and still shows a failed child', async () => {
+    await using billing = await openBilling(databaseKind)
+    const workflow = defineWorkflow({
+      contract: task,
+      async handle(_, { step, run }) {
+        await step('log', ({ reportOutput }) => reportOutput('a line'))
+        await run('notify', mail, 'fails').catch(() => undefined)
+        return 'done'
+      },
+    })
+    const child = defineHandler({ contract: mail, handle: () => reject({ code: 'DECLINED' }) })
+    const bus = await billing.start({ handlers: [workflow, child], encryption })
+    const { id } = await bus.send(task, 'any')
+    await using pages = openConsole({ storage: billing.storage })
+    const text = await pages.shows(`?page=message&axis=inbox&id=${id}`, 'Duration')
+    expect(text).toMatch(
+      /1 of 1 child jobs failed.*Output It cannot be decrypted.*Result It cannot be decrypted/u,
+    )
+    expect(text).not.toContain('Run time')
+  })
+
+  it('names the cancelled jobs that no redrive brings back, and refuses a signal in an unknown version', async () => {
+    await using service = await openEveryState(databaseKind)
+    const { bus, pages } = service
+    const [ended, setAside, waiting] = [
+      await bus.send(order, 'sleeps'),
+      await bus.send(mail, 'retries'),
+      await bus.send(order, 'receives'),
+    ]
+    await bus.runUntilIdle()
+    await service.act('cancel', { ids: [ended.id, setAside.id] })
+    await bus.runUntilIdle()
+    expect(await pages.text('?page=redrive&outcome=cancelled')).toMatch(
+      /1 dead letter would be redriven.*1 left out .*ended them for good/u,
+    )
+
+    await using site = openConsole({
+      ...service.options,
+      contracts: [defineContract({ name: 'paid', version: 1 })],
+    })
+    const form = { reason: 'paid', body: '1', version: '2' }
+    expect((await site.post(`?page=signal&id=${waiting.id}&step=payment&signal=paid`, form)).status).toBe(400)
   })
 
   it('says where a dead letter of the outbox goes', async () => {

@@ -1,10 +1,11 @@
 /* A plan is performed once and within its bounds, also under traffic, and after repeated, simultaneous or changed submits. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core/internal'
-import type { RefusedActionError } from '@litebus/operations'
+import { createOperations, type RefusedActionError } from '@litebus/operations'
 import { selectionUrl } from '../../../../packages/console/src/actions/selection.ts'
 import { mail, openEveryState, order, type EveryState } from '../../../support/operations/every-state.ts'
 import { by } from '../../../support/operations/in-memory.ts'
+import { openBilling } from '../../../support/operations/installation.ts'
 import { describeSeeds } from '../../../support/random/describe-seeds.ts'
 import { fc } from '../../../support/random/fast-check.ts'
 import { eventually } from '../../../support/services/eventually.ts'
@@ -197,6 +198,20 @@ describe(`a plan in ${databaseKind}`, () => {
       expect((await operations.messages({ correlationId, state: 'succeeded' })).items).toHaveLength(9)
     },
   )
+
+  it('stores a job once for two simultaneous calls, which both report it', async () => {
+    await using billing = await openBilling(databaseKind)
+    const bus = await billing.start()
+    const operations = createOperations({ ...service.options, storage: billing.storage, bus })
+    const action = { action: 'send', contract: 'job', body: '"succeeds"' } as const
+    const { bounds } = await operations.preview(action)
+    const results = await Promise.all([1, 2].map(() => operations.act(action, { ...bounds, ...by })))
+    const expected = { count: 1, missed: 0, id: results[0]?.id }
+    expect(results).toMatchObject([expected, expected])
+    await expect(operations.act({ ...action, body: '"fails"' }, { ...bounds, ...by })).rejects.toThrow(
+      'other input',
+    )
+  })
 
   it('says why nothing is redriven after a colleague has done so', async () => {
     const { bus, pages, operations } = service

@@ -167,18 +167,21 @@ async function perform(
       if (turn && error instanceof RefusedActionError) turn.end = { isUnused: turn.isFirst }
       throw error
     })
-  const recorded = own.effects ?? (await readAudit())
+  // A repeated send finds the job of the first call, and stores nothing itself.
+  const sentBefore =
+    turn && action.action === 'send' ? await context.store.claims.effectsOf(actionId) : undefined
+  const recorded = (sentBefore?.sent && sentBefore) ?? own.effects ?? (await readAudit())
   const effects = recorded ?? {}
-  const isUnaudited = action.action === 'replay' || isChangeOfLimits(action)
+  const isUnaudited = action.action === 'replay' || action.action === 'send' || isChangeOfLimits(action)
   if (turn)
     turn.end = {
       isUnused: turn.isFirst && recorded === undefined,
       effects: isUnaudited ? recorded : undefined,
     }
   return {
-    ...{ actionId, count: selectedIn(effects), effects },
     ...shortfallOf({ limit, relatives }, effects, { missed: own.missed, explained: unfinished }),
     ...own,
+    ...{ actionId, count: selectedIn(effects), effects },
     omitted: [...draft.omitted, ...(own.omitted ?? [])],
     notes: own.notes ?? draft.notes,
   }
