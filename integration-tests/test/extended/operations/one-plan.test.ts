@@ -86,8 +86,10 @@ async function perform(
   } else {
     const approval = { ...plan.bounds, actor: 'on-call', reason }
     const expected = { count: plan.count, effects: plan.effects, missed: 0 }
-    expect(await operations.act(action, approval)).toMatchObject(expected)
-    expect(await operations.act(action, approval)).toMatchObject(expected)
+    const results = await Promise.all([1, 2].map(() => operations.act(action, approval)))
+    results.push(await operations.act(action, approval))
+    expect(results).toMatchObject([expected, expected, expected])
+    expect(results.flatMap(({ unfinished = [] }) => unfinished)).toEqual([])
   }
 }
 
@@ -168,6 +170,7 @@ describe(`a message in ${databaseKind}`, () => {
     'has a step that has failed for good': sent(order, 'fails'),
     'has failed after its steps': sent(order, 'rejects'),
     'has failed, and left a child': sent(order, 'leaves a child'),
+    'has several failed children': sent(order, 'has 3 failed children'),
     'has finished all its steps': sent(order, 'succeeds'),
     'has cleaned up': after(sent(order, 'sleeps'), 'cancel'),
     'was cancelled without cleanup': after(sent(order, 'has a child'), 'cancel', { cleanup: false }),
@@ -299,5 +302,51 @@ describe(`more than a page of each kind in ${databaseKind}`, () => {
     expect(await through('cancel', 'awaiting', 'cancel --state waiting')).toEqual(delayed)
     expect(await through('runNow', 'retryScheduled', 'run-now --state retrying')).toEqual(retrying)
     await act('cancel', { correlationId })
+  })
+})
+
+describe(`a plan in ${databaseKind}`, () => {
+  const idsOf = async (selection: MessageSelection): Promise<string[]> =>
+    (await service.operations.messages(selection)).items.map(({ message }) => message.id)
+
+  /** Sends a workflow whose children all fail, and returns its id. */
+  async function failedFamily(children: number, correlationId: string): Promise<string> {
+    const { id } = await service.bus.send(order, `has ${String(children)} failed children`, { correlationId })
+    await service.bus.runUntilIdle()
+    expect(await idsOf({ correlationId, state: 'parked' })).toHaveLength(children + 1)
+    return id
+  }
+
+  describeSeeds((seed) => {
+    it.each(tools)('revives the parent of several failed children in stages through the %s', (tool) =>
+      fc.assert(
+        fc.property(fc.integer({ min: 2, max: 5 }), async (children) => {
+          const correlationId = uuidV7()
+          const parent = await failedFamily(children, correlationId)
+          const selection = { correlationId, contract: 'mail', state: 'parked' } as const
+          const flags = ['--correlation-id', correlationId, '--contract', 'mail', '--all', ...asOperator]
+          const request = {
+            action: { action: 'redrive', ...selection },
+            url: selectionUrl('redrive', selection),
+            command: ['dead-letters', 'redrive', ...flags],
+          } as const
+          expect(await check(tool, request, correlationId)).toContain(parent)
+          expect(await idsOf({ correlationId, state: 'parked' })).toEqual([])
+        }),
+        { numRuns: 1, seed, endOnFailure: true },
+      ),
+    )
+  })
+
+  it('names the parent that stays a dead letter if a child fails again', async () => {
+    const correlationId = uuidV7()
+    const parent = await failedFamily(2, correlationId)
+    const action = { action: 'redrive', correlationId, contract: 'mail' } as const
+    const { bounds } = await service.operations.preview(action)
+    const { unfinished } = await service.whileHandling(service.operations.act(action, { ...bounds, ...by }))
+    expect(unfinished).toMatchObject([
+      { code: 'redriveStopped', count: 1 },
+      { code: 'relativesStayDead', sampleIds: [parent] },
+    ])
   })
 })

@@ -36,7 +36,17 @@ export function client(): void {
         const position = Array.from(main.querySelectorAll(selector)).findIndex((one) => one === focused)
         const alert = main.querySelector('[role=alert]')
         if (alert !== null) next.querySelector('[role=alert]')?.replaceWith(alert)
+        // A box of output that is scrolled away from its end keeps its text, which a newer end would shift.
+        const read = Array.from(main.querySelectorAll<HTMLElement>('.output'))
+          .map((box) => ({ box, top: box.scrollTop }))
+          .filter(({ top }) => top < -1)
         main.replaceWith(next)
+        for (const { box, top } of read) {
+          next
+            .querySelector(`.output[data-step="${CSS.escape(box.dataset['step'] ?? '')}"]`)
+            ?.replaceWith(box)
+          box.scrollTop = top
+        }
         document.title = page.title
         next.querySelectorAll<HTMLElement>(selector)[position]?.focus({ preventScroll: true })
       })
@@ -56,6 +66,16 @@ export function client(): void {
     if (changed === all) for (const row of rows) row.checked = all.checked
     all.checked = rows.every((row) => row.checked)
     all.indeterminate = !all.checked && rows.some((row) => row.checked)
+  })
+
+  // A field of a plan that was changed, but not applied, would make its user confirm something else than they see.
+  document.addEventListener('input', (event) => {
+    if ((event.target as Element).closest('main form:not([method=post])') === null) return
+    const form = document.querySelector('.plan-page form[method=post]')
+    form?.querySelector('button')?.setAttribute('disabled', '')
+    form
+      ?.querySelector('[role=alert]')
+      ?.replaceChildren('You have changed a field. Apply it to see the new plan.')
   })
 
   // A page that the browser has kept for Back still has what was typed before it was left.

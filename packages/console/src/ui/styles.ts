@@ -71,7 +71,7 @@ input { accent-color: var(--info) }
 select, textarea, input:not([type=checkbox]) { width: 100%; min-width: 0; background: var(--page); text-overflow: ellipsis }
 .button, button { cursor: pointer; font-weight: 500 }
 .button:hover, button:hover, .button[aria-current] { border-color: var(--info); color: var(--info); text-decoration: none }
-button.primary { justify-self: start; border-color: var(--info); background: var(--info); color: var(--card) }
+button.primary { justify-self: start; white-space: normal; border-color: var(--info); background: var(--info); color: var(--card) }
 .button.danger, button.danger { border-color: color-mix(in srgb, var(--bad) 45%, var(--card)); color: var(--bad) }
 .button.danger:hover, button.danger:hover, button.primary.danger { border-color: var(--bad); background: var(--bad); color: var(--card) }
 button:disabled { opacity: .5; cursor: progress }
@@ -164,6 +164,7 @@ td:has(.button) { width: 1% }
 td .button { padding: 2px 9px; font-size: 13px }
 td .buttons { gap: 4px 6px }
 .rows .buttons, [data-label=Action]:nth-child(-n + 6) .buttons { flex-wrap: nowrap }
+@media (min-width: 861px) { .rows td[data-label=Action] .buttons { flex-wrap: wrap; width: max-content; max-width: 21cqi; padding-block: 3px } }
 
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }

@@ -1,4 +1,5 @@
 /* The comments of `schema.sql`. Its test fails if an object has none, or a comment has no object. */
+import { claimComments } from './claims.ts'
 import { historyTables } from './history.ts'
 import { partitionTables } from './partitions.ts'
 import { sagaTables } from './sagas.ts'
@@ -337,6 +338,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       reason,
     },
   ],
+  ...claimComments,
   action: [
     "Audit of operators' changes",
     {

@@ -1,21 +1,28 @@
+import { actionClaimTable } from '../current/action-claims.ts'
 import { jobKeyTable } from '../current/job-keys.ts'
 import { grantLike } from '../grants.ts'
 import type { Migration } from '../migration.ts'
-import { addProvisionalCharges } from './provisional-charges.ts'
+
+const ifNotExists = (create: string): string => create.replace(/^create \w+/u, '$& if not exists')
 
 /** The upgrade to version 11. No row changes. */
 export const version11: Migration = {
   version: 11,
   marker: ['column', 'inbox_job_key.position'],
-  name: 'leases of woken jobs, and keys of workflows',
+  name: 'limits, keys of workflows, and ids of actions',
   isAdditive: true,
-  relations: 'inbox_job_key',
+  relations: 'inbox_job_key|action_claim',
   tables: (names) => ({
-    inbox_job_key: jobKeyTable(names).map((create) => create.replace(/^create \w+/u, '$& if not exists')),
+    inbox_job_key: jobKeyTable(names).map(ifNotExists),
+    action_claim: actionClaimTable(names).map(ifNotExists),
   }),
-  statements: (names) => [
-    ...addProvisionalCharges(names),
-    ...(names.isMovable ? [] : [grantLike(names.inbox.queue, names.jobKey)]),
+  statements: ({ inbox, outbox, jobKey, action, actionClaim, isMovable }) => [
+    ...[inbox, outbox].map(
+      ({ tenant }) =>
+        `alter table ${tenant} add column if not exists provisional_seconds double precision, add column if not exists provisional_tokens double precision`,
+    ),
+    `alter table ${inbox.message} add column if not exists running_steps text`,
+    ...(isMovable ? [] : [grantLike(inbox.queue, jobKey), grantLike(action, actionClaim)]),
   ],
   formerSignatures: ({ inbox, outbox }) => [
     `${inbox.fn('signal')}(uuid, text, text, text, text, text, integer, bigint, boolean, text[])`,
