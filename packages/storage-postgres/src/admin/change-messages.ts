@@ -65,9 +65,11 @@ export async function lockChangedRows(
   const all = changedRows(names, change)
   const [beyond, direction] = isNewestFirst(change) ? ['<', 'desc'] : ['>', 'asc']
   const rest = after === undefined ? '' : `and ${all.seq} ${beyond} ${all.bind(after[0], 'bigint')}`
+  // With a small limit, the planner would rather walk the whole inbox in this order than look the ids up.
+  const order = change.filter.ids === undefined ? all.seq : `${all.seq} + 0`
   const chosen = await run(
     `select ${all.seq}::text, coalesce(q.lane, x.lane) ${all.rows} ${rest}
-    order by ${all.seq} ${direction} limit ${all.bind(limit, 'integer')}`,
+    order by ${order} ${direction} limit ${all.bind(limit, 'integer')}`,
     all.values,
   )
   const { locked, lanes } = await lockRows(run, names, chosen)
