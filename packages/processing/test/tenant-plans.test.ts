@@ -47,6 +47,17 @@ it.each([
   },
 )
 
+it('soon gets the plan after a short outage, and asks rarely during a long one', async () => {
+  let calls = 0
+  const short = open((after) =>
+    short.clock.monotonic() - begin < 8000 ? Promise.reject(new Error('down')) : after(10),
+  )
+  const begin = short.clock.monotonic()
+  expect((await short.watch(11)).at(-1)).toBe(paid)
+  await open(() => Promise.reject(new Error(`down ${String(++calls)}`))).watch(600)
+  expect(calls).toBeLessThan(45)
+})
+
 it('asks about a key behind lookups that hang', async () => {
   let calls = 0
   const { watch, slotsOf } = open((after) => (++calls <= 8 ? new Promise<never>(() => undefined) : after(10)))

@@ -174,6 +174,7 @@ const others = [
   'defineBatchHandler',
   'defineContract',
   'defineHandler',
+  'defineHandlers',
   'defineJob',
   'defineTransactionalHandler',
 ]

@@ -95,7 +95,7 @@ function header(view: View, frame: Frame): Content {
         name: 'q',
         value: view.search,
         placeholder: 'Go to an id or key',
-        'aria-label': 'Message id, ordering key or correlation id',
+        'aria-label': 'Message id, key or correlation id',
       }),
     ),
     name !== undefined && serviceLinks(frame),

@@ -16,11 +16,11 @@ import {
 import { isPromiseLike, pendingPlan, readTenantLimit, unknownPlan } from '@litebus/core/internal'
 import { isDeepStrictEqual } from 'node:util'
 
-/** An answer, or the failure to get one, is renewed after this time. */
+/** An answer is renewed after this time. */
 const keepMs = 30_000
 /** How long a tenant waits for the first answer. */
 const patienceMs = 5000
-/** During that time, a failed lookup is repeated this often. */
+/** A first lookup that fails is repeated after this time, or after a fifth of the time for which it has been failing. */
 const retryMs = 1000
 /** The plan of a tenant without work is forgotten after this time. */
 const forgetMs = 3_600_000
@@ -112,8 +112,10 @@ export function createPlans(
     ended.resolve()
     ended = Promise.withResolvers()
   }
+  const restMsOf = ({ limit, askedAt, waitsSince }: Plan): number =>
+    limit === pendingPlan ? Math.min(keepMs, Math.max(retryMs, (askedAt - waitsSince) / 5)) : keepMs
   const isDue = (plan: Plan | undefined, now: number): boolean =>
-    plan === undefined || (!open.has(plan) && now - plan.askedAt >= (isAwaited(plan) ? retryMs : keepMs))
+    plan === undefined || (!open.has(plan) && now - plan.askedAt >= restMsOf(plan))
 
   const overrides = (key: string): TenantLimit | undefined => {
     const now = clock.monotonic()
