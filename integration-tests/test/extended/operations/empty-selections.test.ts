@@ -146,7 +146,7 @@ async function openService() {
     async content() {
       const { rows } =
         await billing.sql(`select tablename, query_to_xml(format('select t::text from %I t where t::text !~ '',(erase|replay),'' order by 1', tablename), false, true, '')::text
-        from pg_tables where schemaname = current_schema() and tablename <> 'replay' order by 1`)
+        from pg_tables where schemaname = current_schema() and tablename not in ('replay', 'action_claim') order by 1`)
       return rows as unknown[]
     },
   }
