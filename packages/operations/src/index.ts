@@ -28,8 +28,14 @@ export type {
 } from '@litebus/core/adapter'
 export type { MessageAction, ScheduleState, Stall, WaitReason } from '@litebus/processing/internal'
 export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
-export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
-export type { LimitAction, PlannedLimits } from './limit-changes.ts'
+export type {
+  LimitAction,
+  LimitEntry,
+  LimitOperations,
+  LimitRequest,
+  LimitStatus,
+  PlannedLimits,
+} from './limits.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
 export type { OperationsStorage, PartitionView, SingleStorage } from './storage.ts'

@@ -4,23 +4,10 @@ import type { LimitChange, LimitOverride, LimitPatch, ListPosition } from '@lite
 import { definedOptions, leaseFeatureShape } from '@litebus/core/internal'
 import { onSelected, type Draft, type Terms } from './actions/draft.ts'
 import { readShape, text } from './arguments.ts'
-import { describeLimits, limitStatusOf } from './limits.ts'
+import { describeLimits, limitStatusOf, type LimitAction, type PlannedLimits } from './limits.ts'
 import { note } from './notes/note.ts'
 import type { Context } from './options.ts'
 import { requireGroup } from './workers.ts'
-
-/** Overrides limits of a handler group, or returns it to those in its code. */
-export type LimitAction =
-  | ({ readonly action: 'setLimits'; readonly group: string } & LimitPatch)
-  | { readonly action: 'resetLimits'; readonly group: string }
-
-/** The limits of a group around a change. A limit is absent if it does not apply to the group, or no running instance reports it. */
-export interface PlannedLimits {
-  /** Those in effect. */
-  readonly before: LimitOverride
-  /** Those that the change leads to. */
-  readonly after: LimitOverride
-}
 
 const reset = { concurrency: null, globalConcurrency: null, rateLimit: null }
 

@@ -8,12 +8,9 @@ import type {
 } from '@litebus/core/adapter'
 import { describeTenantLimits } from '@litebus/core/internal'
 import { limitReportsOf } from '@litebus/processing/internal'
-import type { Actions } from './actions/types.ts'
-import { readShape, text } from './arguments.ts'
-import type { LimitAction } from './limit-changes.ts'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
-import { countInstances, requireGroup } from './workers.ts'
+import { countInstances } from './workers.ts'
 
 /** Names a handler group, and who changes its limits for what reason. */
 export type LimitRequest = Pick<LimitChange, 'group' | 'actor' | 'reason'>
@@ -48,20 +45,17 @@ export interface LimitOperations {
   resetLimits(request: LimitRequest): Promise<void>
 }
 
-/** Creates the operations on limits. Their changes are actions that plan for themselves. */
-export function createLimitOperations(context: Context, actions: Actions): LimitOperations {
-  const change = async (action: LimitAction['action'], request: LimitRequest & LimitPatch): Promise<void> => {
-    const { actor, reason, ...fields } = { ...request }
-    await actions.act({ ...fields, action }, { actor, reason })
-  }
-  return {
-    async limits(group) {
-      await requireGroup(context, readShape({ group: text }, { group }).group)
-      return limitStatusOf(group, await context.store.instances(), await context.control.limits.current())
-    },
-    setLimits: (request) => change('setLimits', request),
-    resetLimits: (request) => change('resetLimits', request),
-  }
+/** Overrides limits of a handler group, or returns it to those in its code. */
+export type LimitAction =
+  | ({ readonly action: 'setLimits'; readonly group: string } & LimitPatch)
+  | { readonly action: 'resetLimits'; readonly group: string }
+
+/** The limits of a group around a change. A limit is absent if it does not apply to the group, or no running instance reports it. */
+export interface PlannedLimits {
+  /** Those in effect. */
+  readonly before: LimitOverride
+  /** Those that the change leads to. */
+  readonly after: LimitOverride
 }
 
 /** Whether a group has no handler, but only steps, which run in the slots of their workflows. */

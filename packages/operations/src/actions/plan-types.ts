@@ -1,6 +1,6 @@
 import type { Effects, MessageState, Replay, WorkCount } from '@litebus/core/adapter'
 import type { GroupReport, PlannedGroup } from '@litebus/redrive'
-import type { PlannedLimits } from '../limit-changes.ts'
+import type { PlannedLimits } from '../limits.ts'
 import type { Note } from '../notes/note.ts'
 import type { Choice } from '../notes/words.ts'
 import type { ReplayPlan } from '../replay/types.ts'

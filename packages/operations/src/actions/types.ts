@@ -1,6 +1,6 @@
 import type { Axis, Effects } from '@litebus/core/adapter'
 import { type RedrivePace, type RedriveRequest } from '@litebus/redrive'
-import type { LimitAction } from '../limit-changes.ts'
+import type { LimitAction } from '../limits.ts'
 import type { ReplayAction } from '../replay/types.ts'
 import type { RerunRequest } from '../reruns.ts'
 import type { SagaSelection } from '../sagas.ts'
