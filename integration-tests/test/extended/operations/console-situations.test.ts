@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, scheduleRecurring } from '@litebus/bus'
-import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -102,8 +102,9 @@ describe(`the console on ${databaseKind}`, () => {
 
   it('says what it cannot read without the encryption key, and still shows a failed child', async () => {
     await using billing = await openBilling(databaseKind)
+    const report = defineJob<string, string>({ name: 'report', version: 1 })
     const workflow = defineWorkflow({
-      contract: task,
+      contract: report,
       async handle(_, { step, run }) {
         await step('log', ({ reportOutput }) => reportOutput('a line'))
         await run('notify', mail, 'fails').catch(() => undefined)
@@ -112,7 +113,7 @@ describe(`the console on ${databaseKind}`, () => {
     })
     const child = defineHandler({ contract: mail, handle: () => reject({ code: 'DECLINED' }) })
     const bus = await billing.start({ handlers: [workflow, child], encryption })
-    const { id } = await bus.send(task, 'any')
+    const { id } = await bus.send(report, 'any')
     await using pages = openConsole({ storage: billing.storage })
     const text = await pages.shows(`?page=message&axis=inbox&id=${id}`, 'Duration')
     expect(text).toMatch(
