@@ -88,7 +88,7 @@ test('the commands of the upgrade start no delayed job and end no backoff', asyn
   ])
   const before = [...shop.effects]
   const [migrate = '', doctor = ''] =
-    readPage('UPGRADING.md').match(/(?<=`)litebus (?:migrate|doctor) ?[^`]*/g) ?? []
+    readPage('UPGRADING.md').match(/(?<=`)litebus (?:migrate --|doctor)[^`]*/g) ?? []
   expect(await shop.run(migrate)).toMatchObject({ code: 0 })
 
   await shop.deploy({ onCancel: 'throw' })

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
+import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
 import {
   checkOutRelease,
   previousRelease,
@@ -18,7 +19,7 @@ const casesOf = (storage: keyof typeof servers, first: keyof typeof releases) =>
     storage,
     isRollback: false,
   })),
-  { title: 'a rollback to the previous', commit: previousRelease, storage, isRollback: true },
+  { title: 'a rollback to the previous', commit: oldestPeers[storage].commit, storage, isRollback: true },
 ]
 // The fourth release is the first with all of these features, and the tenth is the first with MySQL.
 const cases = [...casesOf('postgres', 'fourth'), ...casesOf('mysql', 'tenth')]

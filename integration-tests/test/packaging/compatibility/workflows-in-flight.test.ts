@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
+import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
+import { checkOutRelease } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -14,10 +15,12 @@ const program = await readFile(
 test.each(['postgres', 'mysql'] as const)(
   'on %s, the jobs that the previous release has left in each kind of wait continue, and repeat no step',
   async (storage) => {
-    await using released = await createExampleProject((await checkOutRelease(previousRelease)).folder)
+    await using released = await createExampleProject(
+      (await checkOutRelease(oldestPeers[storage].commit)).folder,
+    )
     await using current = await createExampleProject()
     const code = program.replaceAll('postgres', storage)
-    await released.add({ name: 'service', code: forPreviousRelease(code) })
+    await released.add({ name: 'service', code: oldestPeers[storage].adapt(code) })
     await current.add({ name: 'service', code: upgraded(code) })
     await using database = await servers[storage].createDatabase()
     const env = { DATABASE_URL: database.url }
