@@ -89,6 +89,10 @@ export const groupFaults: readonly BrokenStore[] = [
         'tenant limits: charges a token for a suspect',
       ),
       'tenant limits: gives a key one slot, and the others to the keys behind it',
+      'tenant limits: charges a suspect by the plan of its tenant',
+      ...['an unused quota', 'a used quota', 'the common quota', 'a quota without a common rate'].map(
+        (name) => `tenant limits: takes from ${name} only what is spent while the plan is unknown`,
+      ),
       'tenant limits: refills tokens at the rate',
       'tenant limits: reports the limit and the next token only while messages wait',
       'tenant limits: rejects invalid limits',

@@ -91,6 +91,8 @@ export function contextOf<TTransaction>(
     reportProgress: ignore,
     reportOutput: ignore,
     completeIn: refuse,
+    // Only steps may use it, and a dry run executes none.
+    jobOf: refuse,
   }
   const inherited = groups.find((group) => group.name === handler.group)?.options.finalErrors
   const finalErrors = { ...inherited, ...handler.finalErrors }
