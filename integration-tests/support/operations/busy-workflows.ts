@@ -32,6 +32,13 @@ export async function openBusyWorkflows(kind: DatabaseKind) {
         await step('call', () => postpone({ afterMs: 3_600_000, holdGroup: true }), { limitsOf: 'mailer' })
       if (fate === 'hangs')
         await Promise.all([step('bank', hang), step('quick', () => 1), step('post', hang)])
+      if (fate === 'recovers') {
+        const charge = ({ attempt }) => {
+          if (attempt < 3) throw new Error(`the <bank> has refused attempt ${attempt}`)
+        }
+        await step('charge', charge, { backoff: { initialDelayMs: 1 } })
+        await step('ship', hang)
+      }
       if (fate !== 'logs') return
       for (const name of ['build', 'test'])
         await step(name, async ({ reportOutput }) => {

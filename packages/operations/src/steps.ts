@@ -1,5 +1,6 @@
-import type { MessageSummary, StepRecord } from '@litebus/core/adapter'
+import type { MessageSummary, StepAttempt, StepRecord } from '@litebus/core/adapter'
 import { definedOptions, abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
+import { readableError } from './encryption/readable-errors.ts'
 import { ifDenied } from './families/denial.ts'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'
@@ -29,7 +30,8 @@ export async function stepsOf(
   const running = runningStepsOf(message, steps)
   const summaries = await Promise.all(
     steps.map(async (step) => ({
-      ...summaryOf(step, message, children.get(step), await errorOf(context, step)),
+      ...summaryOf(step, message, children.get(step)),
+      ...definedOptions({ error: await errorOf(context, step), attempts: await attemptsOf(context, step) }),
       ...(running.has(step.name) && asRunning(running.get(step.name))),
       ...(refused.has(step) && {
         text: 'refused after the cancellation, so it has not run; a cleanup needs mustFinish: true',
@@ -81,15 +83,9 @@ export async function stepFailureOf(
     : { code: step.failureCode, text: await errorOf(context, step) }
 }
 
-function summaryOf(
-  step: StepRecord,
-  message: MessageSummary,
-  children: Children | undefined,
-  error: string | undefined,
-): StepSummary {
+function summaryOf(step: StepRecord, message: MessageSummary, children: Children | undefined): StepSummary {
   const { name, kind, startedAt, endedAt } = step
   const [state, text] = endOf(step, children) ?? openStateOf(step, message, children)
-  const isFirstSuccess = step.attemptLog?.[0]?.isCommitted === true
   return definedOptions<StepSummary>({
     name,
     kind: kind as StepSummary['kind'],
@@ -97,16 +93,10 @@ function summaryOf(
     endedAt: endedAt === undefined ? endedAt : new Date(endedAt),
     state,
     text,
-    error,
     waitsFor: children?.unfinished[0],
     children: children?.listed,
     childCount: step.children?.length,
     signals: state === 'waiting' ? step.signals : undefined,
-    attempts: (isFirstSuccess ? undefined : step.attemptLog)?.map(({ failureCode, ...times }) => ({
-      startedAt: new Date(times.startedAt),
-      endedAt: new Date(times.endedAt ?? endedAt ?? times.startedAt),
-      failureCode,
-    })),
     hasValue: Boolean(step.value),
   })
 }
@@ -151,13 +141,39 @@ function failureOf({ attempts, failureCode }: StepRecord): string | undefined {
   return failureCode && `failed with ${failureCode} at attempt ${String(attempts)}`
 }
 
-/** The value of a step without an end has its final failures, or the error before its next attempt. */
-async function errorOf(
+async function attemptsOf(
+  context: Context,
+  { attemptLog, endedAt }: StepRecord,
+): Promise<StepSummary['attempts']> {
+  const isFirstSuccess = attemptLog?.[0]?.isCommitted === true
+  if (attemptLog === undefined || isFirstSuccess) return undefined
+  return Promise.all(
+    attemptLog.map(async (attempt) => ({
+      startedAt: new Date(attempt.startedAt),
+      endedAt: new Date(attempt.endedAt ?? endedAt ?? attempt.startedAt),
+      failureCode: attempt.failureCode,
+      error: await textOf(context, attempt),
+    })),
+  )
+}
+
+async function textOf(
   { cipher, hideErrorTexts }: Context,
-  { kind, endedAt, value }: StepRecord,
+  attempt: StepAttempt | undefined,
 ): Promise<string | undefined> {
-  if (hideErrorTexts === true || kind !== 'step' || endedAt !== undefined || !value) return undefined
-  const text = await cipher.decryptText('step', value, 'brief').catch(() => undefined)
+  const text = attempt?.failureText
+  return hideErrorTexts === true || text === undefined ? undefined : readableError(cipher, text)
+}
+
+/**
+ * The last error of a step without an end. Its value has the final failures. Before a retry, the error is that of the last attempt,
+ * which release 3.0 has stored as the value.
+ */
+async function errorOf(context: Context, step: StepRecord): Promise<string | undefined> {
+  const { kind, endedAt, value, attemptLog } = step
+  if (context.hideErrorTexts === true || kind !== 'step' || endedAt !== undefined) return undefined
+  if (!value) return textOf(context, attemptLog?.at(-1))
+  const text = await context.cipher.decryptText('step', value, 'brief').catch(() => undefined)
   if (text === undefined) return `[encrypted with key ${String(keyIdOf(value))}]`
   const stored = parseStored(text) as { fields: Partial<Error> }[] | { lastError?: Partial<Error> }
   const { name, message } = (Array.isArray(stored) ? stored.at(-1)?.fields : stored.lastError) ?? {}

@@ -177,6 +177,8 @@ export interface StepSummary {
     readonly startedAt: Date
     readonly endedAt: Date
     readonly failureCode?: string | undefined
+    /** The text of its error. Absent with `hideErrorTexts`. */
+    readonly error?: string | undefined
   }[]
   /** The text of its last error, unless it has finished. Absent with `hideErrorTexts`. */
   readonly error?: string

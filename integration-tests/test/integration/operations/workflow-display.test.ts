@@ -72,7 +72,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const last = async () =>
       (await bus.operations.message('inbox', id))?.steps?.find(({ name }) => name === 'retry')
     await bus.runUntilIdle()
-    expect(await last()).toMatchObject({ state: 'waiting', error: 'Error: secret refused' })
+    expect(await last()).toMatchObject({ state: 'waiting', error: 'secret refused' })
     await bus.advance(hour / 2)
     expect(await last()).toMatchObject({
       state: 'failed',
@@ -86,6 +86,35 @@ describe.each(storageKinds)('in %s', (kind) => {
     const viewer = { ...bus.options, hideErrorTexts: true }
     expect(JSON.stringify(await createOperations(viewer).message('inbox', id))).not.toContain('secret')
     await expect(createOperations(viewer).stepValues(id)).rejects.toThrow('permission for payloads')
+  })
+
+  it.each([
+    ['keeps the errors of a step that has succeeded later', {}, ['secret 1', 'secret 2', undefined]],
+    ['stores no error of a retried step with keepErrorText: false', { keepErrorText: false }, []],
+  ])('%s', async (_, worker, errors) => {
+    const flaky = defineWorkflow({
+      contract: order,
+      onCancel: 'stop',
+      async handle(_, { step, sleep }) {
+        await step('call', ({ attempt }) => {
+          if (attempt < 3) throw new Error(`secret ${attempt}`)
+        })
+        await sleep('later', 9 * hour)
+      },
+    })
+    await using bus = await operatedBus(kind, { handlers: [flaky], encryption, worker })
+    const { id } = await bus.send(order, 'a')
+    const shown = async (options = {}) =>
+      (await createOperations({ ...bus.options, ...options }).message('inbox', id)).steps[0]
+    await bus.runUntilIdle()
+    expect((await shown()).error).toBe(errors[0])
+    await bus.advance(hour)
+
+    const step = await shown()
+    expect(step.state).toBe('finished')
+    expect(step.attempts.map(({ error }) => error)).toEqual([0, 1, 2].map((at) => errors[at]))
+    expect(JSON.stringify(await shown({ hideErrorTexts: true }))).not.toContain('secret')
+    expect(JSON.stringify(await bus.storage.inbox.steps.read(id))).not.toContain('secret')
   })
 
   it('advises a redrive only if that would repeat the failed step', async () => {

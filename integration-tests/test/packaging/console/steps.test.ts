@@ -67,6 +67,14 @@ await describeWithServices(
       ])
     })
 
+    it('shows the errors of a step that has succeeded after retries', async () => {
+      await show('recovers', 'finished at attempt 3')
+      expect(await page.locator('.steps .notice p').allInnerTexts()).toEqual([
+        expect.stringContaining('the <bank> has refused attempt 1'),
+        expect.stringContaining('the <bank> has refused attempt 2'),
+      ])
+    })
+
     it('keeps the place in the output on a refresh, and has all of it in pages', async () => {
       await show('logs', 'deploy running')
       const box = page.locator('.output')

@@ -30,8 +30,10 @@ export function stepLines(shown: MessageDetails & { values?: StepValues }, termi
   const details = [
     ...(assumesHandlerName ? [unknownHandlerName] : []),
     ...steps.flatMap(({ name, error, attempts = [], children = [] }) => [
-      ...attempts.flatMap(({ endedAt, failureCode }) =>
-        failureCode === undefined ? [] : `failed attempt of ${name}: ${failureCode} at ${timeOf(endedAt)}`,
+      ...attempts.flatMap(({ endedAt, failureCode, error: text }) =>
+        failureCode === undefined
+          ? []
+          : `failed attempt of ${name}: ${failureCode} at ${timeOf(endedAt)}${text ? `: ${text}` : ''}`,
       ),
       ...(error ? [`error of ${name}: ${error}`] : []),
       ...children

@@ -158,19 +158,22 @@ function stepRow(
           ? ` for ${formatElapsed(Math.max(0, end - runningSince.getTime()))}, since ${formatTime(runningSince)}`
           : !isStartUnknown && ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
       ),
-      failures.length > 0 &&
-        tag(
-          'small',
-          'Failed attempts: ',
-          failures.join(', '),
-          state === 'finished' && '. Their texts are kept only until the step succeeds.',
-        ),
+      failures.length > 0 && tag('small', 'Failed attempts: ', failures.join(', ')),
       stepId && tag('small', 'stepId ', tag('code', stepId)),
     ),
     trackOf(axis, bars),
     value,
+    earlierErrors(step),
     error && tag('div.notice.bad', error),
   )
+}
+
+/** The errors of the attempts, except the last one of an unfinished step, which is its `error`. */
+function earlierErrors({ attempts = [], error }: StepSummary): Content {
+  const lines = attempts
+    .slice(0, error ? -1 : undefined)
+    .flatMap((attempt) => (attempt.error ? tag('p', `${formatTime(attempt.endedAt)}: ${attempt.error}`) : []))
+  return lines.length > 0 && tag('div.notice.warning', lines)
 }
 
 /** The start of a value, which leads to all of it. */

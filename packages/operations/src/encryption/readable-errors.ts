@@ -5,13 +5,19 @@ import type { Cipher } from '@litebus/processing/internal'
 import type { OperationsStorage } from '../storage.ts'
 import { searchingDecrypted } from './search-errors.ts'
 
-/** A view of a storage whose error texts are decrypted, or else replaced by the name of their key. */
+/** Decrypts an error text, or else replaces it by the name of its key. */
+export function readableError(cipher: Cipher, text: string): Promise<string> {
+  return cipher
+    .decryptText('error', text, 'brief')
+    .catch(() => `[encrypted with key ${String(keyIdOf(text))}]`)
+}
+
+/** A view of a storage whose error texts are readable. */
 export function withReadableErrors<TStorage extends OperationsStorage>(
   storage: TStorage,
   cipher: Cipher,
 ): TStorage {
-  const decrypt = (text: string): Promise<string> =>
-    cipher.decryptText('error', text, 'brief').catch(() => `[encrypted with key ${String(keyIdOf(text))}]`)
+  const decrypt = (text: string): Promise<string> => readableError(cipher, text)
   return replacingErrors(storage, {
     appliesTo: (text) => keyIdOf(text) !== undefined,
     replace: decrypt,

@@ -18,7 +18,8 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       attempts: 'The attempts that its work has used',
       failure_code: 'The code of its last failed attempt',
       signals: 'The names of the signals that end this sleep, or the name of this signal',
-      attempt_log: 'The times and failure codes of its last attempts, unless the first has succeeded',
+      attempt_log:
+        'The times, failure codes and error texts of its last attempts, unless the first has succeeded',
       received:
         'The position of the signal that it has received. A signal that an operator has discarded has its own',
       follows: 'The step whose outcome the handler had got last when it began',

@@ -65,6 +65,8 @@ export interface StepAttempt {
   readonly endedAt?: number | undefined
   /** Absent if it has finished or postponed the step. */
   readonly failureCode?: string | undefined
+  /** The text of its error, which may be encrypted. Packages up to release 3.0 do not record this. */
+  readonly failureText?: string | undefined
   /** How often the step has so far been postponed without a time, and so by its backoff. Absent for 0. */
   readonly extraRuns?: number | undefined
   /** Set if its failure was an outage of a dependency. */

@@ -1,7 +1,8 @@
 /* ANALYZE copies sample values into the catalog, where neither retention nor an erasure reaches them. */
 import { literal, type Names } from '../../sql/names.ts'
 
-type Columns = readonly (readonly [table: string, column: string])[]
+/** Columns with their qualified tables. */
+export type Columns = readonly (readonly [table: string, column: string])[]
 
 /** The columns that must not be sampled. */
 export function contentColumns({ inbox, outbox, timer, saga, step, output }: Names): Columns {
@@ -16,7 +17,7 @@ export function contentColumns({ inbox, outbox, timer, saga, step, output }: Nam
     ...of(inbox.queue, 'progress'),
     ...of(timer, 'message', 'body'),
     ...of(saga, 'body'),
-    ...of(step, 'value', 'value_types'),
+    ...of(step, 'value', 'value_types', 'attempt_log'),
     ...of(output, 'value'),
   ]
 }
