@@ -29,9 +29,12 @@ export async function stepsOf(
   const refused = refusedCalls(steps)
   const running = runningStepsOf(message, steps)
   const summaries = await Promise.all(
-    steps.map(async (step) => ({
+    steps.map(async (step): Promise<StepSummary> => ({
       ...summaryOf(step, message, children.get(step)),
-      ...definedOptions({ error: await errorOf(context, step), attempts: await attemptsOf(context, step) }),
+      ...definedOptions<Pick<StepSummary, 'error' | 'attempts'>>({
+        error: await errorOf(context, step),
+        attempts: await attemptsOf(context, step),
+      }),
       ...(running.has(step.name) && asRunning(running.get(step.name))),
       ...(refused.has(step) && {
         text: 'refused after the cancellation, so it has not run; a cleanup needs mustFinish: true',
