@@ -17,8 +17,8 @@ export type Admit = (
 interface Admitted {
   /** Whether a message is that of a timer which was cancelled. */
   readonly isCancelled: (envelope: LeasedEnvelope) => boolean
-  /** Whether a job may have stored output. */
-  readonly hasOutput: (envelope: LeasedEnvelope) => boolean
+  /** Returns the `hasOutput` of a message's `Execution`. */
+  readonly hasOutput: (envelope: LeasedEnvelope) => (() => boolean) | undefined
 }
 
 /** Both checks precede the handler's transaction. Inside it, they would need a second connection. */
@@ -50,14 +50,19 @@ export function createAdmission(
   return async (contract, envelopes, context, run) => {
     const timerIds = envelopes.flatMap(({ message }) => message.timerId ?? [])
     let cancelled: readonly (string | undefined)[] | undefined = []
-    let hasOutput: Admitted['hasOutput'] = () => false
+    let hasOutput: Admitted['hasOutput'] = () => undefined
     try {
       if (isJob(contract)) {
         const ids = envelopes.map(({ lease }) => lease.id)
+        const generations = new Map(envelopes.map(({ lease }) => [lease.id, lease.generation]))
         const leased = await readLeased(ids)
         if (!ids.every((id) => leased.has(id)) || !context.begin())
           return { kind: 'unavailable', delayMs: 0, isPostponed: true }
-        hasOutput = ({ lease }) => leased.get(lease.id)?.hasOutput === true
+        // If the run has adopted a newer lease since the read, another process may have written in between.
+        hasOutput =
+          ({ lease }) =>
+          () =>
+            leased.get(lease.id)?.hasOutput === true || generations.get(lease.id) !== lease.generation
       }
       if (timerIds.length > 0) {
         cancelled = await startTimers(timerIds)

@@ -115,7 +115,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     envelope: LeasedEnvelope,
     row: DecodedRow,
     dispatch: DispatchContext,
-    hasOutput = false,
+    hasOutput?: () => boolean,
   ): Outcome {
     const handler = registry.find(row.contract.name, row.contract.version)
     const fenced = envelope.hasSteps === true ? fence(handler, envelope) : undefined

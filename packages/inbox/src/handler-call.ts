@@ -9,5 +9,5 @@ export interface HandlerCall<TTransaction> {
   readonly row: DecodedRow
   readonly dispatch: DispatchContext
   /** Whether its job may have stored output. */
-  readonly hasOutput?: boolean
+  readonly hasOutput?: (() => boolean) | undefined
 }

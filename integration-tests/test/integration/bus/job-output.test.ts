@@ -13,7 +13,7 @@ import {
 import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { encryption, secret } from '../../../support/payloads/keys.ts'
-import { until } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 import { databaseKind, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { follow, statesOf, valuesOf } from '../../../support/workflows/watching.ts'
@@ -125,6 +125,52 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
       { status: { state: 'cancelled' } },
     ])
   })
+
+  if (kind === 'memory')
+    it('replaces the output of a process that had the job between two leases of a stalled run', async () => {
+      await using service = await open()
+      const job = await service.send()
+      const storage = service.data.open()
+      const { inbox } = storage
+      const leased = []
+      const given = Promise.withResolvers()
+      const lease = async (request) => {
+        if (leased.length === 1) await given.promise
+        const batch = await inbox.lease({ ...request, ...(leased.length === 0 && { leaseMs: 1 }) })
+        leased.push(...batch.envelopes)
+        return batch
+      }
+      // The answer that the job has no output arrives only after the run has got its second lease.
+      const read = async (ids) => {
+        const records = (await inbox.jobs.read(ids)).map((record) => ({ ...record, state: 'leased' }))
+        if (leased.length !== 1) return inbox.jobs.read(ids)
+        const other = await eventually(
+          async () => {
+            const { envelopes } = await inbox.lease({
+              owner: 'other',
+              limit: 1,
+              leaseMs: 60_000,
+              maxAttempts: 9,
+            })
+            return envelopes[0].lease
+          },
+          { expectation: 'the first lease to expire' },
+        )
+        await inbox.output.append([
+          { lease: other, entries: [{ position: 1, step: '', size: 8, value: '["other"]' }] },
+        ])
+        await inbox.release([other])
+        given.resolve(undefined)
+        await until(() => leased.length === 2)
+        return records
+      }
+      await service.start(
+        { handlers: [writing(({ reportOutput }) => reportOutput('own'))] },
+        { ...storage, inbox: { ...inbox, lease, jobs: { ...inbox.jobs, read } } },
+      )
+      await job.wait({ timeoutMs: 10_000 })
+      expect([leased.length, valuesOf(await follow(job.watch()).ended)]).toEqual([2, ['own']])
+    })
 
   it('keeps its steps apart, resets only a retried one, and names the children', async () => {
     await using service = await open()
