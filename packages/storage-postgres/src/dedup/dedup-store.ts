@@ -8,9 +8,9 @@ import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
 import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
-import { completeWith } from '../transaction/complete-with.ts'
+import { completeWith, failUnlessApplied } from '../transaction/complete-with.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
-import { isMarked } from '../transaction/lent-transaction.ts'
+import { isMarked } from '../transaction/opening.ts'
 
 /** Dependencies of the dedup store. */
 interface DedupParts extends SchemaCheck {
@@ -29,7 +29,8 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
   const sql = {
     claim: claimSql(names, database.isAwaited),
     complete: completeSql(names),
-    completeMarked: completeWithinSql(names, isMarked, `, ${database.endsWhenIdle}`),
+    completeOrFail: `${withCompleted(names, isMarked)}
+      select ${failUnlessApplied(`coalesce((select 'applied' from c), 'lost')`)}, ${database.endsWhenIdle}`,
     release: releaseSql(names),
     retention: retentionSql(names),
   }
@@ -70,12 +71,14 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
     },
     async completeInTransaction({ key, generation }, work, { signal } = {}) {
       await ready()
-      const complete = async (run: Run): Promise<'applied' | 'lost' | 'ended'> => {
-        const [row] = await run(sql.completeMarked, [key, generation])
-        if (row?.[0] == null) return 'ended'
-        return row[0] === '*' ? 'applied' : 'lost'
-      }
-      return completeWith(database, { doing: completing, work, complete, signal })
+      return completeWith(database, {
+        doing: completing,
+        signal,
+        async work(transaction) {
+          await work(transaction)
+          return [{ text: sql.completeOrFail, values: [key, generation] }]
+        },
+      })
     },
     async release(key, generation) {
       await ready()
@@ -131,11 +134,17 @@ function completeSql(names: Names): string {
  * Completes a claim in a transaction that may have ended. Returns `*` if recorded and `-` if the claim was lost.
  * Returns null and writes nothing if `condition`, which identifies the transaction, is false.
  */
-function completeWithinSql(names: Names, condition: string, furtherColumns = ''): string {
+function completeWithinSql(names: Names, condition: string, furtherColumns: string): string {
+  return `${withCompleted(names, condition)}
+  select case when ${condition} then case when exists (select from c) then '*' else '-' end end${furtherColumns}`
+}
+
+/** A `with` clause that completes a claim if `condition` is true. Its query `c` then has a row, unless the claim was lost. */
+function withCompleted(names: Names, condition: string): string {
   return `with c as (
   update ${names.dedup} d set expires_at = null, ended_at = coalesce(d.ended_at, clock_timestamp())
   where d.key = $1::text and d.generation = $2::bigint and ${condition} returning 1
-) select case when ${condition} then case when exists (select from c) then '*' else '-' end end${furtherColumns}`
+)`
 }
 
 /** Releases a claim that was not completed. */
