@@ -7,7 +7,7 @@ export interface Housekeeping {
   /** The telemetry in use. */
   readonly telemetry: Telemetry
   /**
-   * Database access for background queries. {@link Database.transactionOf} runs application work and is still recorded.
+   * Database access for background queries. {@link Database.occupy} runs application work and is still recorded.
    */
   readonly database: Database
   /**

@@ -1,5 +1,5 @@
 import { onNextTurn } from '@litebus/core/internal'
-import type { Row } from '../sql/statement.ts'
+import { replacePlaceholders, type Row } from '../sql/statement.ts'
 import { hedge } from './hedge.ts'
 
 type Read = (doing: string, text: string, values: readonly unknown[]) => Promise<readonly Row[]>
@@ -22,9 +22,7 @@ export function createJointPoll(read: Read): Read {
   const readAll = async (queries: readonly Parameters<Read>[]): Promise<Row> => {
     const all: unknown[] = []
     const columns = queries.map(([, text, values], index) => {
-      const shifted = text.replace(/"[^"]*"|'[^']*'|\$(\d+)/gu, (quoted, position?: string) =>
-        position === undefined ? quoted : `$${String(Number(position) + all.length)}`,
-      )
+      const shifted = replacePlaceholders(text, (position) => `$${String(position + all.length)}`)
       all.push(...values)
       return `(select json_agg(array(select value from json_each_text(row_to_json(polled))))::text
         from (${shifted}) polled) as poll_${String(index)}`

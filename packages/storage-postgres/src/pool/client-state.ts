@@ -1,6 +1,8 @@
-/* Reads from a client of `pg` what the server has last reported on its connection: the transaction status, and errors. */
+/* What the store knows about the session of a client of `pg`, and what the server has last reported on it. */
 import { sqlStateOf } from '../errors/translate-error.ts'
+import type { PreparedStatements } from '../sql/packet.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import type { Row, Statement } from '../sql/statement.ts'
 
 /** Detects a `pg` client by members that other clients lack. */
 export function isClientOfPg(handle: unknown): boolean {
@@ -80,19 +82,33 @@ interface ServerErrors {
   readonly record: (error: unknown) => void
 }
 
+/** What stays the same for all uses of a pooled connection, or passes from one use to the next. */
+export interface Session {
+  readonly errors: ServerErrors
+  readonly prepared: PreparedStatements
+  /** When the server last answered a statement of the store, in the monotonic time of its clock. */
+  answeredAt: number
+  /**
+   * The process id and start time of the session, once they have been asked for. Null behind a pooler, which reports a
+   * made-up process id, and shares each session among its clients.
+   */
+  identity: Row | null | undefined
+  /** Whether the whole session has TCP keepalive; undefined until that has been tried. */
+  hasKeepAlive: boolean | undefined
+  /** The statements that began the last transaction of the application, and the mark that they set. */
+  opening: { readonly mark: string | undefined; readonly statements: readonly Statement[] } | undefined
+}
+
 /**
  * Keyed by the protocol connection and not by the client, since a pool may wrap its clients anew for each
  * use.
  */
-const errorsByConnection = new WeakMap<object, ServerErrors>()
+const sessions = new WeakMap<object, Session>()
 
-/**
- * Returns the errors on the connection of a pooled client. Recording starts with the first call for that
- * connection.
- */
-export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
+/** Returns the session of a pooled client. The recording of its errors starts with the first call. */
+export function sessionOf(client: PostgresTransaction): Session {
   const { connection } = client as { readonly connection?: Partial<NodeJS.EventEmitter> }
-  const known = errorsByConnection.get(connection ?? client)
+  const known = sessions.get(connection ?? client)
   if (known !== undefined) return known
   const errors: ServerErrors = {
     isReadOnly: false,
@@ -106,6 +122,14 @@ export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
     },
   }
   connection?.prependListener?.('errorMessage', errors.record)
-  errorsByConnection.set(connection ?? client, errors)
-  return errors
+  const session: Session = {
+    errors,
+    prepared: new Map(),
+    answeredAt: -Infinity,
+    identity: undefined,
+    hasKeepAlive: undefined,
+    opening: undefined,
+  }
+  sessions.set(connection ?? client, session)
+  return session
 }

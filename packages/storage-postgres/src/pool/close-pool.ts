@@ -2,7 +2,7 @@ import { StoreUnavailableError } from '@litebus/core'
 import { withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import type { ResolvedOptions } from '../options.ts'
 import type { openPools } from './driver.ts'
-import { hasConnected } from './own-connection.ts'
+import { hasConnected } from './check-out.ts'
 import { PoolGate } from './pool-gate.ts'
 
 /**

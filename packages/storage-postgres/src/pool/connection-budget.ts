@@ -9,7 +9,7 @@ import { PoolGate } from './pool-gate.ts'
  * The right to occupy one connection of the pool for work whose duration the application controls, such as a
  * handler's transaction.
  */
-interface Permit {
+export interface Permit {
   /**
    * Runs `work` under this permit. If `work` starts a further transaction before the permit is released, that
    * transaction needs a second connection while the first one stays occupied. So the budget treats it as nested (an
@@ -176,9 +176,14 @@ export class ConnectionBudget {
   }
 
   #share(name: string, kind: Share['kind'], depth = 0): Share {
-    const share = this.#shares.get(name) ?? { name, kind, depth, held: 0, turns: 0, waiters: new Set() }
-    this.#shares.set(name, share)
-    return share
+    return this.#shares.getOrInsertComputed(name, () => ({
+      name,
+      kind,
+      depth,
+      held: 0,
+      turns: 0,
+      waiters: new Set(),
+    }))
   }
 
   async #acquire(share: Share, waitLimit: WaitLimit): Promise<Permit | undefined> {
@@ -352,9 +357,10 @@ export class ConnectionBudget {
 
   #admit(): void {
     for (;;) {
-      const [next] = [...this.#shares.values()]
-        .filter((share) => share.waiters.size > 0 && this.#mayTake(share))
-        .sort((a, b) => a.held - b.held)
+      let next: Share | undefined
+      for (const share of this.#shares.values())
+        if (share.waiters.size > 0 && share.held < (next?.held ?? Infinity) && this.#mayTake(share))
+          next = share
       if (next === undefined) return
       this.#take(next)
       admitFirst(next.waiters)

@@ -90,14 +90,17 @@ export class PoolGate {
 
   /** The one gate of all storages on a pool. */
   static of(pool: PostgresPool): PoolGate {
-    const gate = gates.get(pool) ?? new PoolGate(pool)
-    gates.set(pool, gate)
-    return gate
+    return gates.getOrInsertComputed(pool, () => new PoolGate(pool))
   }
 
   /** Whether nobody is waiting for a connection. False if the pool does not report its number of waiters. */
   get isUncontended(): boolean {
     return this.#waiters.size === 0 && this.#pool.waitingCount === 0
+  }
+
+  /** Whether the pool can serve another caller without a login. */
+  get hasSpare(): boolean {
+    return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
   }
 
   /**
@@ -196,7 +199,7 @@ export class PoolGate {
   #admit(): void {
     for (const callback of this.#waiters) {
       if (this.#taken - this.#probes >= this.limit) return
-      const isRetry = this.#logins.failure !== undefined && !this.#hasSpare
+      const isRetry = this.#logins.failure !== undefined && !this.hasSpare
       if (isRetry && !this.#logins.tryNext()) return
       this.#waiters.delete(callback)
       this.#take((error, client) => {
@@ -209,18 +212,13 @@ export class PoolGate {
     }
   }
 
-  /** Whether the pool can serve another caller without a login. */
-  get #hasSpare(): boolean {
-    return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
-  }
-
   /**
    * Records a failed login. If the pool still has a connection that may serve the waiting callers, they keep waiting.
    * Otherwise they all fail with this error, so that they do not each try to log in.
    */
   #onFailedLogin(error: Error): void {
     this.#logins.failed(error)
-    if (this.#taken > 0 || this.#hasSpare) return
+    if (this.#taken > 0 || this.hasSpare) return
     const waiters = [...this.#waiters]
     this.#waiters.clear()
     for (const waiter of waiters) waiter(error, undefined)
@@ -239,7 +237,7 @@ export class PoolGate {
       // so that each waiting caller tries to connect and gets its own error.
       if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
     }
-    if (!this.#hasSpare) this.#watchLogins()
+    if (!this.hasSpare) this.#watchLogins()
     try {
       this.#pool.connect(answer)
     } catch (error) {

@@ -16,6 +16,17 @@ export interface StatementResult {
   readonly command: string
 }
 
+/** One of several statements that are sent together, in as few round trips as the client allows. */
+export interface Statement {
+  /** A single statement, with `$1` placeholders. */
+  readonly text: string
+  readonly values?: readonly (string | null)[]
+  /** Whether a session may keep the statement with its plan. The type of its result must not depend on the schema. */
+  readonly isPrepared?: boolean
+  /** Whether the values may become part of the text, which the server logs if the statement fails. */
+  readonly mayInline?: boolean
+}
+
 const asReceived = { getTypeParser: () => (value: unknown) => value }
 
 /**
@@ -41,6 +52,38 @@ export async function statement(
   const results = Array.isArray(answer) ? (answer as PostgresResult[]) : [answer]
   const query = results.findLast((result) => result.command === 'SELECT') ?? results.at(-1)
   return { rows: (query?.rows ?? []) as Row[], command: results.at(-1)?.command ?? '' }
+}
+
+/**
+ * Converts statements into the fewest calls of {@link statement}. A query of several statements cannot have parameters,
+ * so a statement whose values must not be inlined gets a call of its own.
+ */
+export function asQueries(statements: readonly Statement[]): readonly Statement[] {
+  const queries: Statement[] = []
+  for (const one of statements) {
+    const { text, values } = one.mayInline === true ? inlined(one) : one
+    const previous = queries.at(-1)
+    if (values !== undefined || previous === undefined || previous.values !== undefined)
+      queries.push({ text, ...(values && { values }) })
+    else queries[queries.length - 1] = { text: `${previous.text}; ${text}` }
+  }
+  return queries
+}
+
+function inlined({ text, values = [] }: Statement): Statement {
+  return {
+    text: replacePlaceholders(text, (position) => {
+      const value = values[position - 1]
+      return value == null ? 'null' : inlineText(value)
+    }),
+  }
+}
+
+/** Replaces each `$1` placeholder of a statement with the SQL that `replacementOf` returns for its number. */
+export function replacePlaceholders(text: string, replacementOf: (position: number) => string): string {
+  return text.replace(/"[^"]*"|'[^']*'|\$(\d+)/gu, (quoted, position?: string) =>
+    position === undefined ? quoted : replacementOf(Number(position)),
+  )
 }
 
 /**
