@@ -1,6 +1,7 @@
 /* Runs the model test on each store. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
+import { expectPacketsInUse } from '../services/postgres/packet-use.ts'
 import type { MysqlService, TestDatabase } from '../services/services.ts'
 import { spread } from '../spread.ts'
 import { withPatientParents } from '../workflows/patient-parents.ts'
@@ -55,6 +56,7 @@ export function describePostgres(
   const schemas = services.flatMap((service) => [service, ...remote.map((one) => `${service}_${one}`)])
   describe(isPartitioned ? 'on three partitions' : 'on PostgreSQL', () => {
     let database: AsyncDisposable & { readonly url: string }
+    expectPacketsInUse()
     beforeAll(async () => {
       database = await (await postgres()).createDatabase()
       await prepareDatabase(database.url, schemas)

@@ -1,72 +1,67 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { afterEach, describe, expect, it, jest } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { createBus, sendBatch } from '@litebus/bus'
 import { defineContract, defineTransactionalHandler, silentLogger, systemClock } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { countPackets } from '../../../support/services/postgres/packet-use.ts'
 
 const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
 
-afterEach(() => void jest.restoreAllMocks())
+/** The clock of the storage stands still, so that the counts do not depend on the speed of the machine. */
+async function open(scope: AsyncDisposableStack, connectionString: string, count: number, max = 10) {
+  const pool = scope.adopt(new pg.Pool({ connectionString, max }), (own) => own.end())
+  const clock = { ...systemClock, monotonic: () => 0 }
+  const storage = postgresStorage({ pool, listen: false, clock, logger: silentLogger })
+  const handler = defineTransactionalHandler<number, PostgresTransaction>({
+    contract: job,
+    handle: async (n, { transaction }) => {
+      await transaction.query('insert into effects values ($1)', [n])
+    },
+  })
+  const bus = scope.use(createBus({ storage, handlers: [handler], logger: silentLogger }))
+  await storage.schema.migrate()
+  await bus.prepare()
+  await pool.query('create table effects (n int unique deferrable initially deferred)')
+  await sendBatch(
+    bus,
+    job,
+    Array.from({ length: count }, (_, message) => ({ message })),
+  )
+  /** Leases all messages, and returns a function that completes the next one. */
+  const complete = async () => {
+    const request = { owner: 'test', limit: count, leaseMs: 600_000, maxAttempts: 5 }
+    const leases = (await storage.inbox.lease(request)).envelopes.map(({ lease }) => lease)
+    const next = (work: (transaction: PostgresTransaction) => unknown = () => undefined) =>
+      storage.inbox.completeInTransaction(leases.shift() as (typeof leases)[number], async (own) => {
+        await work(own)
+      })
+    // The first transaction of a connection also identifies its session.
+    await next()
+    return next
+  }
+  return { bus, pool, complete }
+}
 
 await describeWithServices('consecutive transactional handlers', ['startPgbouncer'], ({ startPgbouncer }) => {
   describe.each(['directly', 'through PgBouncer'])('%s', (route) => {
-    /** The clock of the storage stands still, so that the counts do not depend on the speed of the machine. */
-    async function open(scope: AsyncDisposableStack, count: number, max = 10) {
+    const isDirect = route === 'directly'
+    async function openRoute(scope: AsyncDisposableStack, count: number, max?: number) {
       const { url } = scope.use(await server.migratedDatabase())
-      const connectionString = route === 'directly' ? url : scope.use(await startPgbouncer(url)).url
-      const pool = scope.adopt(new pg.Pool({ connectionString, max }), (own) => own.end())
-      const time = { ms: 0 }
-      const storage = postgresStorage({
-        pool,
-        listen: false,
-        clock: { ...systemClock, monotonic: () => time.ms },
-        logger: silentLogger,
-      })
-      const handler = defineTransactionalHandler<number, PostgresTransaction>({
-        contract: job,
-        handle: async (n, { transaction }) => {
-          await transaction.query('insert into effects values ($1)', [n])
-        },
-      })
-      const bus = scope.use(createBus({ storage, handlers: [handler], logger: silentLogger }))
-      await bus.prepare()
-      await pool.query('create table effects (n int unique deferrable initially deferred)')
-      await sendBatch(
-        bus,
-        job,
-        Array.from({ length: count }, (_, message) => ({ message })),
-      )
-      const query = jest.spyOn(pg.Client.prototype, 'query')
-      const sent = (pattern: RegExp) =>
-        query.mock.calls.filter(([one]) => pattern.test(JSON.stringify(one, ['text']))).length
-      const complete = async () => {
-        const { envelopes } = await storage.inbox.lease({
-          owner: 'test',
-          limit: count,
-          leaseMs: 60_000,
-          maxAttempts: 5,
-        })
-        const leases = envelopes.map(({ lease }) => lease)
-        const next = (work: (transaction: PostgresTransaction) => unknown = () => undefined) =>
-          storage.inbox.completeInTransaction(leases.shift() as (typeof leases)[number], async (own) => {
-            await work(own)
-          })
-        // The commit of the next one begins a chain.
-        for (let n = 0; n < 4; n++) await next()
-        return next
-      }
-      return { bus, pool, time, sent, complete, begins: () => sent(/"begin.*litebus\.work/) }
+      return open(scope, isDirect ? url : scope.use(await startPgbouncer(url)).url, count, max)
     }
 
-    it('save BEGINs in a default bus, and leave no transaction open', async () => {
+    it('use packets in a default bus only without a pooler, and leave no transaction open', async () => {
       await using scope = new AsyncDisposableStack()
-      const { bus, pool, begins } = await open(scope, 400)
+      const { bus, pool } = await openRoute(scope, 400)
+      using use = countPackets()
       await bus.drain()
-      expect(begins()).toBeLessThan(300)
+      const packets = isDirect ? 400 : 0
+      expect(use).toMatchObject({ preparedCommits: packets, plainCompletions: 400 - packets })
+      expect(use.sharedBegins > 0).toBe(isDirect)
       const text = `select (select count(*)::int from effects) as effects, count(*)::int as open from pg_stat_activity
         where datname = current_database() and state like 'idle in%'`
       await eventually(
@@ -77,35 +72,23 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
       )
     })
 
-    it('take two round trips each, and give way to a waiting caller and after 100 ms', async () => {
+    it('take two round trips each, or three through a pooler, as do transactions with one send', async () => {
       await using scope = new AsyncDisposableStack()
-      const { pool, time, sent, complete, begins } = await open(scope, 20, 1)
+      const { bus, pool, complete } = await openRoute(scope, 20, 1)
       const next = await complete()
-      await next()
-      const before = sent(/./)
-      for (let n = 0; n < 10; n++) await next((own) => own.query('select 1'))
-      expect([sent(/./) - before, begins()]).toEqual([20, 5])
-      const served = jest.fn()
-      await next(() => void pool.query('select 1').then(served))
-      await next(() => (time.ms += 100))
-      expect(served).toHaveBeenCalled()
-      await next()
-      expect([begins(), sent(/"rollback/)]).toEqual([7, 0])
-    })
-
-    it('leave the transactions of the application unchained, with three round trips for one send', async () => {
-      await using scope = new AsyncDisposableStack()
-      const { bus, sent, begins } = await open(scope, 1, 1)
       const send = () => bus.transaction(() => bus.send(job, 0))
       await send()
-      const before = sent(/./)
+      using use = countPackets()
+      for (let n = 0; n < 10; n++) await next((own) => own.query('select 1'))
+      expect(use.roundTrips).toBe(isDirect ? 20 : 30)
       for (let n = 0; n < 10; n++) await send()
-      expect([sent(/./) - before, begins()]).toEqual([30, 11])
+      expect(use.roundTrips).toBe(isDirect ? 40 : 60)
+      expect((await pool.query('table pg_prepared_statements')).rowCount).toBe(isDirect ? 2 : 0)
     })
 
     it('share no settings, context or failures', async () => {
       await using scope = new AsyncDisposableStack()
-      const { pool, complete } = await open(scope, 20)
+      const { pool, complete } = await openRoute(scope, 20)
       const next = await complete()
       const caller = new AsyncLocalStorage<string>()
       const run = (text: string) => next((own) => own.query(text))
@@ -128,34 +111,27 @@ await describeWithServices('consecutive transactional handlers', ['startPgbounce
       }
       expect((await pool.query('select n from effects')).rows).toEqual([{ n: 1 }])
     })
-
-    it('never see a now() before that of a transaction that has ended', async () => {
-      await using scope = new AsyncDisposableStack()
-      const { pool, complete } = await open(scope, 20)
-      const blocker = scope.adopt(await pool.connect(), (client) => {
-        client.release()
-      })
-      await blocker.query('begin; insert into effects values (1)')
-      const next = await complete()
-      const times: number[] = []
-      const stamp = () =>
-        next(async (own) =>
-          times.push(Number((await own.query('select extract(epoch from now()) as at')).rows[0]?.['at'])),
-        )
-      await next()
-      const afterSlowCommit = next((own) => own.query('insert into effects values (1)')).then(stamp)
-      const text =
-        "select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'"
-      await eventually(
-        async () => {
-          expect((await pool.query(text)).rowCount).toBe(1)
-        },
-        { expectation: 'the commit to wait' },
-      )
-      await stamp()
-      await blocker.query('rollback')
-      await afterSlowCommit
-      expect(times[1]).toBeGreaterThan(Number(times[0]))
-    })
   })
 })
+
+await describeWithServices(
+  'after a restart of the server',
+  ['startPostgresNode'],
+  ({ startPostgresNode }) => {
+    it('the completion is prepared again, and nothing remains of an interrupted handler', async () => {
+      await using scope = new AsyncDisposableStack()
+      const node = scope.use(await startPostgresNode())
+      const { pool, complete } = await open(scope, node.url, 5, 1)
+      const next = await complete()
+      using use = countPackets()
+      const interrupted = next(async (own) => {
+        await own.query('insert into effects values (1)')
+        await node.restart()
+      })
+      await expect(interrupted).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+      expect(await next((own) => own.query('insert into effects values (2)'))).toBe('applied')
+      expect(use).toMatchObject({ sharedBegins: 2, preparedCommits: 1 })
+      expect((await pool.query('table effects')).rows).toEqual([{ n: 2 }])
+    }, 120_000)
+  },
+)

@@ -11,7 +11,7 @@ const jest = join(root, 'node_modules/jest/bin/jest.js')
 
 /** Each adapter with its SDK and its suite; the lowest version is that of its peer dependency. */
 const adapters = [
-  ['storage-postgres', 'pg', 'conformance'],
+  ['storage-postgres', 'pg', '(conformance|packets)'],
   ['transport-amqp', 'amqplib', 'conformance'],
   ['transport-kafka', 'kafkajs', 'conformance'],
   ['transport-sqs', '@aws-sdk/client-sns', 'services'],

@@ -8,6 +8,7 @@ import {
 } from '@litebus/conformance'
 import pg from 'pg'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
+import { expectPacketsInUse } from '../../../../integration-tests/support/services/postgres/packet-use.ts'
 import { testedVersion } from '../../../../integration-tests/support/services/postgres/postgres-binaries.ts'
 import { postgresDatabases } from '../../../../integration-tests/support/services/postgres/postgres-databases.ts'
 import type { RunningService } from '../../../../integration-tests/support/services/service-definition.ts'
@@ -24,6 +25,7 @@ import { postgresStoreSuite } from '../store-suite.ts'
 const isLong = process.env['LITEBUS_LONG'] === '1'
 const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_000 } : {}
 
+expectPacketsInUse()
 registerSuite(postgresStoreSuite('postgres', ownDatabase, options), { describe, it })
 registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
 registerSuite(operationsConformance(postgresOperationsBinding), { describe, it })

@@ -112,10 +112,11 @@ it('refuses the id of a message for another topic, for as long as it knows the t
   expect(await outbox.append([first])).toMatchObject([{ status: 'existing' }])
 })
 
-it('takes three round trips for a handler with one statement, whatever the owner is called', async () => {
+it('takes three round trips for a handler with one statement on a wrapped client, whatever the owner is called', async () => {
   await using scope = new AsyncDisposableStack()
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl(), max: 1 }), (own) => own.end())
-  const counted = scope.use(postgresStorage({ pool, schema, listen: false }))
+  const wrapped = poolWith(pool, (statement, send) => send(statement))
+  const counted = scope.use(postgresStorage({ pool: wrapped, schema, listen: false }))
   await inbox.append([message()])
   const [leased] = (await inbox.lease({ ...request, owner: String.raw`o'né \'); --` })).envelopes
   if (leased === undefined) throw new Error('expected a message')
@@ -124,11 +125,9 @@ it('takes three round trips for a handler with one statement, whatever the owner
     (client as unknown as pg.Client).connection.on('readyForQuery', () => (roundTrips += 1)),
   )
   await counted.inbox.probe()
-  // The first transaction of a connection also identifies its session.
-  await counted.transaction(() => Promise.resolve())
   roundTrips = 0
   await counted.inbox.completeInTransaction(leased.lease, async (transaction) => {
-    await transaction.query('select $1::int', [1])
+    await transaction.query('select 1')
   })
   expect(roundTrips).toBe(3)
   expect((await inbox.get(leased.lease.id))?.state).toBe('succeeded')
