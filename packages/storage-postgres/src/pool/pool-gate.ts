@@ -204,7 +204,7 @@ export class PoolGate {
       this.#waiters.delete(callback)
       this.#take((error, client) => {
         if (isServerFull(error)) this.#shrink()
-        if (isFailedLogin(error)) this.#onFailedLogin(error)
+        if (error !== undefined && isFailedLogin(error)) this.#onFailedLogin(error)
         else if (isRetry) this.#logins.reset()
         callback(error, client)
         if (isRetry) this.#admit()

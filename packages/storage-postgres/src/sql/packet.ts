@@ -26,6 +26,8 @@ interface QueryObject {
   text: string
   values?: unknown
   binary?: boolean | undefined
+  /** The client gives its type parsers to this object. */
+  readonly _result?: unknown
   callback: (error: Error | null, result?: unknown) => void
   submit(wire: Wire): unknown
   handleRowDescription(message: unknown): void
@@ -39,7 +41,7 @@ interface QueryObject {
 }
 
 /** A client for which {@link takesPackets} is true. */
-interface PacketClient extends pg.CustomTypesConfig {
+interface PacketClient {
   readonly constructor: { readonly Query: new (config: pg.QueryConfig) => QueryObject }
   query(packet: QueryObject): unknown
 }
@@ -69,6 +71,8 @@ export interface PacketOptions {
   readonly onFailure?: ((error: Error, at: number) => void) | undefined
   /** An ordinary query that follows the statements. The packet then resolves with what `pg` returns for this query. */
   readonly last?: pg.QueryConfig
+  /** The statements that instrumentation shows if there is no `last`. @defaultValue all */
+  readonly shown?: readonly Statement[]
 }
 
 /** Another copy of this package may use the same session, and must not re-create a statement of this copy. */
@@ -79,18 +83,19 @@ const nameOf = (text: string): string => namePrefix + hash('sha256', text).slice
 export function sendPacket<TResult = StatementResult>(
   handle: PostgresTransaction,
   statements: readonly Statement[],
-  { prepared, onFailure, last }: PacketOptions,
+  { prepared, onFailure, last, shown = statements }: PacketOptions,
 ): Promise<TResult> {
   const client = handle as unknown as PacketClient
-  const query = last && new client.constructor.Query({ ...last, types: last.types ?? client })
+  const query = last && new client.constructor.Query(last)
   const result: { rows: readonly Row[]; command: string } = { rows: [], command: '' }
   let answered = 0
   return new Promise((resolve, reject) => {
     // Instrumentation may copy this object, and may replace `text` and `callback`. So all members are own properties, and
     // those two are read from `this`.
     client.query({
-      text: query?.text ?? statements.map(({ text }) => text).join('; '),
+      text: query?.text ?? shown.map(({ text }) => text).join('; '),
       values: query?.values,
+      _result: query?._result,
       callback(error, answer) {
         if (error) reject(error)
         else resolve(answer as TResult)
@@ -171,11 +176,11 @@ export function sendPrepared(
   const all = statements.toSpliced(first, 0, setSavepoint, test)
   let hasFailedTest = false
   const onFailure = (error: Error, at: number): void => {
-    if ((error as pg.DatabaseError).code !== '26000') return
+    if ((error as { readonly code?: unknown }).code !== '26000') return
     prepared.clear()
     hasFailedTest = all[at] === test
   }
-  return sendPacket(client, all, { prepared, onFailure }).catch((error: unknown) => {
+  return sendPacket(client, all, { prepared, onFailure, shown: statements }).catch((error: unknown) => {
     if (!hasFailedTest) throw error
     return sendPacket(client, [repair, test, ...statements.slice(first)], { prepared })
   })

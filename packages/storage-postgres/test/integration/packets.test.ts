@@ -67,7 +67,7 @@ describe('a handler on a direct connection', () => {
           await insert(n)(client as pg.PoolClient)
           return { name: String(n), kind: 'step', position: n, startedAt: 0, endedAt: 1, value: '1' }
         },
-        {},
+        { group: 'default', signal: new AbortController().signal },
       )
     const complete = (n: number) =>
       storage.inbox.completeInTransaction(lease, async (client) => {
