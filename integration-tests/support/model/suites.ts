@@ -56,7 +56,7 @@ export function describePostgres(
   const schemas = services.flatMap((service) => [service, ...remote.map((one) => `${service}_${one}`)])
   describe(isPartitioned ? 'on three partitions' : 'on PostgreSQL', () => {
     let database: AsyncDisposable & { readonly url: string }
-    expectPacketsInUse()
+    expectPacketsInUse(5)
     beforeAll(async () => {
       database = await (await postgres()).createDatabase()
       await prepareDatabase(database.url, schemas)

@@ -56,11 +56,11 @@ export function countPackets(): PacketUse {
   return Object.assign(use, { [Symbol.dispose]: scope.dispose.bind(scope) })
 }
 
-/** Below this number, as when `-t` selects one case, chance decides whether a BEGIN is shared. */
-const leastCompletions = 5
-
-/** Fails the surrounding tests if they have completed messages in transactions, but not by packets. */
-export function expectPacketsInUse(): void {
+/**
+ * Fails the surrounding tests if they have completed at least this many messages in transactions, but not by packets. They
+ * may complete fewer if `-t` selects one case.
+ */
+export function expectPacketsInUse(leastCompletions: number): void {
   let use: PacketUse
   beforeAll(() => {
     use = countPackets()

@@ -25,7 +25,7 @@ import { postgresStoreSuite } from '../store-suite.ts'
 const isLong = process.env['LITEBUS_LONG'] === '1'
 const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_000 } : {}
 
-expectPacketsInUse()
+expectPacketsInUse(1)
 registerSuite(postgresStoreSuite('postgres', ownDatabase, options), { describe, it })
 registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
 registerSuite(operationsConformance(postgresOperationsBinding), { describe, it })
