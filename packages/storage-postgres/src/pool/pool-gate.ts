@@ -90,14 +90,17 @@ export class PoolGate {
 
   /** The one gate of all storages on a pool. */
   static of(pool: PostgresPool): PoolGate {
-    const gate = gates.get(pool) ?? new PoolGate(pool)
-    gates.set(pool, gate)
-    return gate
+    return gates.getOrInsertComputed(pool, () => new PoolGate(pool))
   }
 
   /** Whether nobody is waiting for a connection. False if the pool does not report its number of waiters. */
   get isUncontended(): boolean {
     return this.#waiters.size === 0 && this.#pool.waitingCount === 0
+  }
+
+  /** Whether the pool can serve another caller without a login. */
+  get hasSpare(): boolean {
+    return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
   }
 
   /**
@@ -196,22 +199,17 @@ export class PoolGate {
   #admit(): void {
     for (const callback of this.#waiters) {
       if (this.#taken - this.#probes >= this.limit) return
-      const isRetry = this.#logins.failure !== undefined && !this.#hasSpare
+      const isRetry = this.#logins.failure !== undefined && !this.hasSpare
       if (isRetry && !this.#logins.tryNext()) return
       this.#waiters.delete(callback)
       this.#take((error, client) => {
         if (isServerFull(error)) this.#shrink()
-        if (isFailedLogin(error)) this.#onFailedLogin(error)
+        if (error !== undefined && isFailedLogin(error)) this.#onFailedLogin(error)
         else if (isRetry) this.#logins.reset()
         callback(error, client)
         if (isRetry) this.#admit()
       })
     }
-  }
-
-  /** Whether the pool can serve another caller without a login. */
-  get #hasSpare(): boolean {
-    return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
   }
 
   /**
@@ -220,7 +218,7 @@ export class PoolGate {
    */
   #onFailedLogin(error: Error): void {
     this.#logins.failed(error)
-    if (this.#taken > 0 || this.#hasSpare) return
+    if (this.#taken > 0 || this.hasSpare) return
     const waiters = [...this.#waiters]
     this.#waiters.clear()
     for (const waiter of waiters) waiter(error, undefined)
@@ -239,7 +237,7 @@ export class PoolGate {
       // so that each waiting caller tries to connect and gets its own error.
       if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
     }
-    if (!this.#hasSpare) this.#watchLogins()
+    if (!this.hasSpare) this.#watchLogins()
     try {
       this.#pool.connect(answer)
     } catch (error) {
