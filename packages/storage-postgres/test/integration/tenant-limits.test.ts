@@ -118,3 +118,10 @@ it('deletes a counter once it has all its slots and tokens', async () => {
     expect(rows.map(({ tenant }) => tenant)).toEqual(expected)
   }
 })
+
+it('leases and charges nothing for an empty list of woken jobs, if tenants have plans', async () => {
+  const planned = { ...request, tenantLimits: { ...tenantLimits, overrides: () => tenantLimits } }
+  await storage.inbox.append(ofTenant('a'))
+  expect(await storage.inbox.lease({ ...planned, woken: [] })).toMatchObject({ envelopes: [], more: false })
+  expect(tenantsOf([...(await storage.inbox.lease(planned)).envelopes])).toEqual(['a'])
+})
