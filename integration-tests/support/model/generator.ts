@@ -90,7 +90,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     throws: maybe(yes, 3),
     independent: maybe(yes, 5),
     retried: maybe(yes, 5),
-  })
+  }).map((one) => (one.transaction.length % 2 === 1 ? { ...one, byApplication: true as const } : one))
   return weighted<Operation>(
     [8, send],
     [depth < 2 ? mix.contention : 0, record({ sleepMs: fc.constantFrom(100, 3000) })],

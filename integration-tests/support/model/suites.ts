@@ -24,6 +24,7 @@ const needPostgres: readonly RuleName[] = [
   'restores',
   'claims',
   'unknownCommits',
+  'handOvers',
 ]
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
