@@ -84,7 +84,7 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),
     failsForGood: maybe(fc.constantFrom('reject', 'retry'), 12),
   })
-  const transaction = record<Extract<Operation, { transaction: unknown }>>({
+  const transaction = record<Omit<Extract<Operation, { transaction: unknown }>, 'byApplication'>>({
     transaction: inner,
     parallel: maybe(yes, 3),
     throws: maybe(yes, 3),
