@@ -27,12 +27,7 @@ export function createHandOver(): HandOver {
   return <T>(work: () => T) =>
     new Promise<T>((resolve) => {
       waiting.push(() => {
-        // The inner promise turns an exception of `work` into a rejection.
-        resolve(
-          new Promise<T>((done) => {
-            done(work())
-          }),
-        )
+        resolve(Promise.try(work))
       })
       trigger()
     })
