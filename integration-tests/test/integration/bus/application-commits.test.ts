@@ -114,7 +114,7 @@ async function startInstance({
 }
 
 it('hands a job to the worker of its sender, without a notification', async () => {
-  const { handOver } = await startInstance()
+  const { handOver, handOvers } = await startInstance()
   const pool = scope.adopt(trackTransactions(new pg.Pool({ connectionString: url })), (one) => one.end())
   const pooled = scope.adopt(await pool.connect(), (one) => {
     one.release()
@@ -122,16 +122,18 @@ it('hands a job to the worker of its sender, without a notification', async () =
   await handOver(pooled)
   await handOver(client, () => client.query({ name: 'prepared', text: 'end' }))
   await handOver(client, () => client.query('commit; begin; select 1; rollback'))
+  expect(handOvers.ids.size).toBeGreaterThanOrEqual(3)
 })
 
 it('hands an event to the relay of its sender', async () => {
-  const { handOver } = await startInstance({
+  const { handOver, handOvers } = await startInstance({
     service: 'shop',
     transport: memoryTransport({ broker: memoryBroker() }),
     publishes: [placed],
     relay: { pollMs: 600_000 },
   })
   await handOver()
+  expect(handOvers.ids.size).toBeGreaterThanOrEqual(1)
 })
 
 it('runs a job before the transaction that follows its commit has ended', async () => {
@@ -139,6 +141,7 @@ it('runs a job before the transaction that follows its commit has ended', async 
   const { text } = await beginUnannounced()
   await client.query('commit and chain')
   await until(() => runs.has(text))
+  expect(client.getTransactionStatus()).toBe('T')
 })
 
 it.each([2, 40])('runs all %d jobs of a transaction, in the order of their key', async (length) => {
@@ -188,6 +191,7 @@ it('does not mistake the commit of the previous transaction for that of a send',
   await until(async () => runs.has(text) && (await isEmpty()))
   await client.query('commit')
   await until(() => runs.has('next'))
+  expect(runs.get('next')).toEqual([1])
 })
 
 it('notifies the other instances if its handlers have stopped before the commit', async () => {
@@ -197,6 +201,7 @@ it('notifies the other instances if its handlers have stopped before the commit'
   await bus.stopHandlers()
   await client.query('commit')
   await until(() => runs.has(text))
+  expect(runs.get(text)).toEqual([1])
 })
 
 it("lets the application commit after the bus has stopped, and leaves the row to the others' polls", async () => {
@@ -271,6 +276,7 @@ it('notifies the other instances of a job that another session has locked during
   await client.query('begin; select from litebus.inbox_queue for update')
   proxy.resume()
   await until(() => heard.length > 0)
+  expect(heard[0]).toBe('inbox:default')
   await client.query('rollback')
 })
 
