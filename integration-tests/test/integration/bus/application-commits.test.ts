@@ -184,10 +184,11 @@ it('runs what a rollback to a savepoint has kept, and nothing else', async () =>
 })
 
 it('does not mistake the commit of the previous transaction for that of a send', async () => {
-  const { bus, beginUnannounced } = await startInstance()
+  const { bus, handOvers, beginUnannounced } = await startInstance()
   const { text } = await beginUnannounced()
   const next = client.query('commit; begin')
   await Promise.all([next, bus.send(job, 'next', { transaction: client })])
+  expect(await handOvers.note(client)).toBeUndefined()
   await until(async () => runs.has(text) && (await isEmpty()))
   await client.query('commit')
   await until(() => runs.has('next'))
@@ -221,7 +222,7 @@ it('runs a job whose commit has lost its answer', async () => {
   const lost = proxy.loseAnswerTo(/commit/u)
   await expect(unlucky.query('commit')).rejects.toThrow()
   expect(String(await lost)).toContain('COMMIT')
-  await until(() => runs.has(text))
+  await until(() => heard.length > 0 && runs.has(text))
 })
 
 it('takes no attempt from a job whose claim has lost its answer', async () => {
