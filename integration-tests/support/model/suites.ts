@@ -25,6 +25,7 @@ const needPostgres: readonly RuleName[] = [
   'restores',
   'claims',
   'unknownCommits',
+  'handOvers',
 ]
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
