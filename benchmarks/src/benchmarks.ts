@@ -23,6 +23,10 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['mysql', async () => (await import('./mysql/mysql-benchmark.ts')).mysqlBenchmark],
   ['end-to-end', async () => (await import('./end-to-end/end-to-end-benchmark.ts')).endToEndBenchmark],
   [
+    'instructions',
+    async () => (await import('./instructions/instructions-benchmark.ts')).instructionsBenchmark,
+  ],
+  [
     'transport-postgres-memory',
     async () => (await import('./postgres/backlog-benchmark.ts')).backlogBenchmark,
   ],

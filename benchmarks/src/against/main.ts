@@ -7,6 +7,7 @@ import { benchmarkOptions } from '../harness/benchmark.ts'
 import { median } from '../harness/measure.ts'
 import { startContender, type Contender } from './contender.ts'
 import { compareEndToEnd } from './end-to-end.ts'
+import { compareInstructions } from './instructions.ts'
 import { runInTurns } from './turns.ts'
 
 function refuse(fault: string): never {
@@ -41,9 +42,10 @@ const { broker } =
   (await loadBenchmark(name)) ??
   refuse(`expected the name of a benchmark, found ${JSON.stringify(name)}: \`pnpm bench\` lists them`)
 if (name === 'live') refuse('expected a benchmark of throughput, found live: run it in each checkout')
-if (name === 'end-to-end') {
+if (name === 'end-to-end' || name === 'instructions') {
   const say = (line: string): void => void process.stdout.write(`${line}\n`)
-  await compareEndToEnd(resolve(checkout), { options: values, rounds, say })
+  const compare = name === 'instructions' ? compareInstructions : compareEndToEnd
+  await compare(resolve(checkout), { options: values, rounds, say })
   process.exit()
 }
 // Its other cases run the product as `store` does.

@@ -1,8 +1,6 @@
 /* What the processes of the sender and of the receiver have in common. */
-import { registerHooks } from 'node:module'
-import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import pg from 'pg'
+import { usePackagesOf } from '../harness/other-checkout.ts'
 import type { Case } from './cases.ts'
 import type { Service, Setting, Side } from './side.ts'
 
@@ -15,13 +13,17 @@ export interface TurnRequest {
 }
 
 /** Loads only the code of the assigned side. The process then ends with its parent. */
-export async function loadAssignment(): Promise<{ readonly side: Side; readonly setting: Setting }> {
+export async function loadAssignment(): Promise<{
+  readonly side: Side
+  readonly setting: Setting
+  readonly assignment: Assignment
+}> {
   process.on('disconnect', () => process.exit())
   const assignment = JSON.parse(process.argv[2] ?? '') as Assignment
   if (assignment.checkout !== undefined) usePackagesOf(assignment.checkout)
   const pool = new pg.Pool({ connectionString: assignment.databaseUrl })
   if (assignment.side === 'litebus') (await import('@litebus/storage-postgres')).trackTransactions(pool)
-  return { side: await sideOf(assignment), setting: { ...assignment, pool } }
+  return { side: await sideOf(assignment), setting: { ...assignment, pool }, assignment }
 }
 
 /** Returns the handler of the requests that begin and end a turn. */
@@ -42,16 +44,4 @@ async function sideOf(one: Case): Promise<Side> {
     case 'litebus':
       return (await import('./litebus-side.ts')).liteBusSide(one)
   }
-}
-
-/** Resolves the packages that this folder imports as the benchmarks of another checkout would. */
-function usePackagesOf(checkout: string): void {
-  const here = new URL('.', import.meta.url).href
-  const parentURL = pathToFileURL(join(checkout, 'benchmarks/src/main.ts')).href
-  registerHooks({
-    resolve: (specifier, context, next) =>
-      specifier.startsWith('@litebus/') && context.parentURL?.startsWith(here) === true
-        ? next(specifier, { ...context, parentURL })
-        : next(specifier, context),
-  })
 }

@@ -14,6 +14,8 @@ export interface BusVariant {
 export interface Case extends BusVariant {
   readonly label: string
   readonly side: 'hand-made' | 'library' | 'litebus'
+  /** The size of an event as JSON. @defaultValue 300 */
+  readonly bodyBytes?: number
   /** The folder of the checkout whose packages run. @defaultValue this one */
   readonly checkout?: string
 }
@@ -28,6 +30,7 @@ const cases = new Map<string, Case>([
   ['kafka', { ...liteBus, label: 'LiteBus, Kafka', broker: 'kafka' }],
   ['postgres', { ...liteBus, label: 'LiteBus, PostgreSQL transport', broker: 'postgres' }],
   ['ten-keys', { ...liteBus, label: 'LiteBus, ten keys', keys: 10 }],
+  ['large-bodies', { ...liteBus, label: 'LiteBus, bodies of 64 KB', bodyBytes: 65_536 }],
   ['batch', { ...liteBus, label: 'LiteBus, batch handler', isBatch: true }],
   ['encrypted', { ...liteBus, label: 'LiteBus, encrypted', isEncrypted: true }],
 ])

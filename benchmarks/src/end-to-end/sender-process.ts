@@ -1,4 +1,5 @@
 /* The sending service. It places each order in a transaction with its event. */
+import { randomBytes } from 'node:crypto'
 import { atRandomTimes, now, type Load } from '../harness/arrivals.ts'
 import { inTransaction } from '../harness/in-transaction.ts'
 import { loadAssignment, turnsOf, type TurnRequest } from './assignment.ts'
@@ -13,9 +14,13 @@ export type SenderRequest =
 const concurrency = 32
 /** Without a limit, senders would take the cores from the receiver, and the result would be the drain of a backlog. */
 const maxUnhandled = 250
-const note = 'x'.repeat(260)
 
-const { side, setting } = await loadAssignment()
+const { side, setting, assignment } = await loadAssignment()
+const { bodyBytes = 300 } = assignment
+/** Random, because the database would compress a repeated character to almost nothing. */
+const note = randomBytes(bodyBytes)
+  .toString('base64')
+  .slice(0, bodyBytes - 40)
 const sender = await side.startSender(setting)
 const switchTurn = turnsOf(sender)
 let [placed, handled] = [0, 0]

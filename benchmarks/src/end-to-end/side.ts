@@ -1,7 +1,7 @@
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import type pg from 'pg'
 
-/** The event, of about 300 bytes as JSON. */
+/** The event. Its note fills it up to the size of the case. */
 export interface OrderPlaced {
   readonly id: number
   /** When its transaction began, in milliseconds of a clock that all processes share. */
