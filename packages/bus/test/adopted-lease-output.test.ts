@@ -8,7 +8,7 @@ function begin() {
   const output = new JobOutput(
     {
       lease,
-      signal: new AbortController().signal,
+      isAborted: () => false,
       writer: () => undefined,
       clock: manualClock(),
       encrypt: (text) => text,
