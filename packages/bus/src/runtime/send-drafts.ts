@@ -75,7 +75,11 @@ export function createSendDrafts<TTransaction>(plan: BusPlan<TTransaction>): Sen
       const draft: BusPlan<TTransaction> = {
         ...plan,
         options: { ...options, requireTransaction: false },
-        transactions: { ...transactions, join: (outgoing) => outgoing, guard: (_, next) => next() },
+        transactions: {
+          ...transactions,
+          join: (outgoing) => outgoing,
+          guard: (outgoing, write) => write(outgoing),
+        },
         storage: {
           ...storage,
           appender: {

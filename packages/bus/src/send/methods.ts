@@ -21,7 +21,7 @@ import {
 import { withKeyTexts } from '@litebus/core/internal'
 import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from './batch.ts'
-import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
+import { withBatchOutside } from './outgoing.ts'
 import type { Send } from './send.ts'
 
 /**
@@ -101,14 +101,8 @@ export function createSenders<TTransaction>({
   const method =
     (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
     (contract, message, given) => {
-      // If `sendBatch` or `publishBatch` makes this call, the options contain the function `joinBatch`, which stores
-      // this message together with the rest of the batch. The function is moved from the options to `outgoing`.
-      // Middleware may reuse the options to send another message, and that message must not become part of the batch.
-      const { [joinBatchKey]: joinBatch, ...options }: MaybeInBatch<SendOptions<TTransaction>> = {
-        ...(from && { from }),
-        ...withKeyTexts<SendOptions<TTransaction> | undefined>(given),
-      }
-      const outgoing = { kind, contract, message, options, ...(joinBatch && { [joinBatchKey]: joinBatch }) }
+      const options = { ...(from && { from }), ...withKeyTexts<SendOptions<TTransaction> | undefined>(given) }
+      const outgoing = withBatchOutside({ kind, contract, message, options })
       return toCaller(send.message(outgoing).then(count, explain))
     }
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => {

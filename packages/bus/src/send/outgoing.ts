@@ -58,6 +58,18 @@ export interface JoinBatch {
 /** Options or a message that may belong to a batch. */
 export type MaybeInBatch<T> = T & { readonly [joinBatchKey]?: JoinBatch | undefined }
 
+/**
+ * If `sendBatch` or `publishBatch` sends the message, moves the {@link JoinBatch} function from its options to the message.
+ * Middleware may reuse the options to send another message, and that message must not become part of the batch.
+ */
+export function withBatchOutside<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
+  if (!(joinBatchKey in outgoing.options)) return outgoing
+  const { [joinBatchKey]: joinBatch, ...options } = outgoing.options as MaybeInBatch<
+    SendOptions<TTransaction>
+  >
+  return { ...outgoing, options, [joinBatchKey]: joinBatch }
+}
+
 const delayForms = ['afterMs', 'at', 'visibility'] as const
 
 /** Turns `afterMs` or `at` into `visibility`, so that middleware sees one form. The writer checks the range. */

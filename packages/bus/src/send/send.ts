@@ -4,7 +4,8 @@
  *
  * This code avoids any `await` before the write, so that the write starts synchronously. The reason is that an
  * application can call `send` in a transaction without awaiting the result. If the write started later, the
- * transaction could commit first, without the message.
+ * transaction could commit first, without the message. For the same reason, the stages are not `async`, and may throw.
+ * `send` turns that into a rejection for the application, and `runMiddleware` does so for middleware.
  */
 import { ArgumentError, type SendReceipt } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
@@ -82,7 +83,7 @@ export function createSend<TTransaction>(
     const checked = checkUniqueKey(normalizeDelay(attributeToStep(own, transactions)))
     const joined = transactions.join(checked)
     const added = joined === checked ? undefined : joined.options.transaction
-    return runMiddleware(sendMiddleware, joined, (outgoing) => guard(outgoing, added, write))
+    return await runMiddleware(sendMiddleware, joined, (outgoing) => guard(outgoing, added, write))
   }
 
   /**
@@ -99,26 +100,26 @@ export function createSend<TTransaction>(
     added: TTransaction | undefined,
     write: Write<TTransaction>,
   ): Promise<SendReceipt> {
-    const { transaction, ...options } = given.options
+    const { transaction } = given.options
     const hasEnded =
       added !== undefined &&
       transaction === added &&
       transactions.origin() === added &&
       transactions.current() !== added
     if (transaction !== undefined && !hasEnded) return address(given, write)
-    const outgoing = hasEnded ? { ...given, options } : given
-    return runMiddleware([transactions.guard], outgoing, (guarded) => address(guarded, write))
+    const outgoing = hasEnded ? withoutTransaction(given) : given
+    return transactions.guard(outgoing, (guarded) => address(guarded, write))
   }
 
   /**
    * 3. If a workflow step sends the message, adds the transaction of that step. Then sets the partition. In a rerun,
    *    marks the message as withheld if its contract is not in the rerun's `sends` list.
    */
-  async function address(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
+  function address(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     const inStep = inStepTransaction(given, transactions)
     const placed = partitions?.place(inStep) ?? inStep
-    const outgoing = placed instanceof Promise ? await placed : placed
-    return write(selectForRerun(outgoing))
+    const next = (outgoing: Outgoing<TTransaction>) => write(selectForRerun(outgoing))
+    return placed instanceof Promise ? placed.then(next) : next(placed)
   }
 
   /**
@@ -129,12 +130,12 @@ export function createSend<TTransaction>(
    */
   function store(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     if (outgoing.isWithheld && isForTimer(outgoing)) return dropped()
-    const sending = intercept === undefined ? write(outgoing) : intercept(outgoing, write)
+    const sending = intercept === undefined ? write(outgoing) : intercept(outgoing, async (own) => write(own))
     return noteJob?.(outgoing, sending) ?? sending
   }
 
   /** 5. Writes the message in its transaction, or else in a statement of its own. */
-  async function writeToRoute(outgoing: Outgoing<TTransaction>): Promise<SendReceipt> {
+  function writeToRoute(outgoing: Outgoing<TTransaction>): Promise<SendReceipt> {
     const { route, writeUnique } = partitions?.destinationOf(outgoing.partition) ?? destination
     // `route` is called even for a message with a `uniqueKey`, because it throws for a contract that the bus
     // does not send.
@@ -150,26 +151,35 @@ export function createSend<TTransaction>(
 }
 
 /** Runs the send middleware in the order of the list, and then `last`. */
-async function runMiddleware<TTransaction>(
+function runMiddleware<TTransaction>(
   all: readonly SendMiddleware<TTransaction>[],
   outgoing: Outgoing<TTransaction>,
   last: Write<TTransaction>,
 ): Promise<SendReceipt> {
-  const [middleware, ...rest] = all
+  const [middleware] = all
   if (middleware === undefined) return last(outgoing)
   const { options } = outgoing
   let inner: Promise<SendReceipt> | undefined
-  const receipt = (await middleware(outgoing, (more = {}) => {
+  const returned: unknown = middleware(outgoing, (more = {}) => {
     const headers = more.headers === undefined ? {} : { headers: { ...options.headers, ...more.headers } }
-    inner = runMiddleware(rest, { ...outgoing, options: { ...options, ...more, ...headers } }, last)
+    const changed = { ...outgoing, options: { ...options, ...more, ...headers } }
+    inner = Promise.try(() => runMiddleware(all.slice(1), changed, last))
     inner.catch(() => undefined)
     return inner
-  })) as SendReceipt | undefined
-  const result = receipt ?? inner
-  if (result !== undefined) return result
-  throw new ArgumentError(
-    'expected send middleware to return next(), found that it did not call it; nothing was written',
-  )
+  })
+  return Promise.resolve(returned as SendReceipt | undefined).then((receipt) => {
+    const result = receipt ?? inner
+    if (result !== undefined) return result
+    throw new ArgumentError(
+      'expected send middleware to return next(), found that it did not call it; nothing was written',
+    )
+  })
+}
+
+function withoutTransaction<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
+  const options = { ...outgoing.options }
+  delete options.transaction
+  return { ...outgoing, options }
 }
 
 function isForTimer<TTransaction>(outgoing: Outgoing<TTransaction>): boolean {

@@ -37,7 +37,7 @@ const itemMembers: Readonly<Record<string, true>> = {
 export const batchNames: Names<BatchOptions<unknown>> = { transaction: true }
 
 /** Options of one item of a batch write. */
-export const itemOptionNames: Names<WiredWriteOptions> = {
+const itemOptionNames: Names<WiredWriteOptions> = {
   messageId: true,
   idempotency: true,
   visibility: true,
@@ -89,7 +89,7 @@ function assertObject(axis: string, value: unknown, expected: string): void {
 }
 
 /**
- * Throws if the batch is invalid, or if an item has an option beside `message` instead of inside `options`. Without
+ * Throws if the batch or the option names of an item are invalid, or if an item has an option beside `message` instead of inside `options`. Without
  * this check, such an option would be ignored silently, even if it is `transaction`.
  *
  * @throws OptionsError naming the first fault.
@@ -102,7 +102,7 @@ export function assertBatchShape(axis: string, items: readonly WriteItem[]): voi
 
 function assertItemShape(axis: string, item: WriteItem): void {
   assertObject(axis, item, 'messages of a batch as { contract, message, options }')
-  assertObject(axis, item.contract, 'a contract of defineContract')
+  assertContract(axis, item.contract)
   for (const name in item) {
     if (itemMembers[name] === true) continue
     throw new OptionsError(axis, [
@@ -111,6 +111,12 @@ function assertItemShape(axis: string, item: WriteItem): void {
         : `expected ${name} in the options of its message, as { contract, message, options: { ${name} } }`,
     ])
   }
+  if (item.options !== undefined) refuseMisspelt(axis, item.options, itemOptionNames)
+}
+
+/** @throws OptionsError if the value is not an object. The registry of the writer checks the rest. */
+export function assertContract(axis: string, contract: unknown): void {
+  assertObject(axis, contract, 'a contract of defineContract')
 }
 
 /**

@@ -1,6 +1,6 @@
 import { isData, isDate } from '@litebus/core/internal'
 
-const nestedNames = ['headers', 'idempotency', 'visibility', 'trace', 'at'] as const
+const nestedNames = new Set(['headers', 'idempotency', 'visibility', 'trace', 'at'])
 
 /**
  * Copies the objects in the options of a write. They are read after the call has returned, and the caller may have
@@ -8,10 +8,7 @@ const nestedNames = ['headers', 'idempotency', 'visibility', 'trace', 'at'] as c
  */
 export function copyOptions<T extends object>(options: T): T {
   let copy = options
-  for (const name of nestedNames) {
-    const value = (options as Readonly<Record<string, unknown>>)[name]
-    if (value !== undefined) copy = { ...copy, [name]: copyOf(value) }
-  }
+  for (const name in options) if (nestedNames.has(name)) copy = { ...copy, [name]: copyOf(options[name]) }
   return copy
 }
 

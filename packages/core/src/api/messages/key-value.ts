@@ -11,7 +11,7 @@ export type WithKeyValues<TOptions> = {
       : TOptions[Name]
 }
 
-const keyNames = ['key', 'orderingKey', 'limitKey', 'uniqueKey', 'sendKey', 'idempotencyKey']
+const keyNames = new Set(['key', 'orderingKey', 'limitKey', 'uniqueKey', 'sendKey', 'idempotencyKey'])
 
 /** The text of a key. Any other value is returned as it is, for the check that refuses it. */
 export function keyText<T>(given: T): Exclude<T, number | bigint> | string {
@@ -24,10 +24,14 @@ export function keyText<T>(given: T): Exclude<T, number | bigint> | string {
 export function withKeyTexts<TOptions>(given: WithKeyValues<TOptions>): TOptions {
   if (typeof given !== 'object' || (given as unknown) === null) return given as TOptions
   let options = given as Readonly<Record<string, unknown>>
-  for (const name of keyNames) {
-    const text = keyText(options[name])
-    if (!Object.is(text, options[name])) options = { ...options, [name]: text }
+  for (const name in options) {
+    const value = options[name]
+    const text = keyNames.has(name)
+      ? keyText(value)
+      : name === 'idempotency'
+        ? withKeyTexts(value as object)
+        : value
+    if (!Object.is(text, value)) options = { ...options, [name]: text }
   }
-  const idempotency = withKeyTexts<unknown>(options['idempotency'] as object)
-  return (Object.is(idempotency, options['idempotency']) ? options : { ...options, idempotency }) as TOptions
+  return options as TOptions
 }

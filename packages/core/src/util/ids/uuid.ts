@@ -29,9 +29,11 @@ export function normalizeUuid(text: string): string {
 
 /** A new UUIDv7 (RFC 9562): 48 bits of time in milliseconds, then random bits. */
 export function uuidV7(nowMs: number = Date.now()): string {
-  const time = (Math.max(0, Math.floor(nowMs)) % 2 ** 48).toString(16).padStart(12, '0')
+  const time = Math.max(0, nowMs)
+  // V8 formats a 32-bit integer far faster than a larger number.
+  const hex = (unit: number): string => ((time / unit) & 0xffff).toString(16).padStart(4, '0')
   // `randomUUID` supplies the variant and the random bits, from the platform's entropy cache.
-  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`
+  return `${hex(2 ** 32)}${hex(2 ** 16)}-${hex(1)}-7${randomUUID().slice(15)}`
 }
 
 /** The four hex digits whose two high bits are `10`, the variant of an RFC 9562 UUID. */
