@@ -220,6 +220,7 @@ describe('the signal of a handler', () => {
     }).dispatch(envelope, {
       stopping: never,
       givenUp: never,
+      waitToBegin: () => undefined,
       begin: () => true,
       runMs: () => 0,
       abortOnStopping: () => undefined,

@@ -124,8 +124,8 @@ export function withoutHeld(
    * False if an earlier message of the row's ordering key has to run again, in this processor or in another. To
    * keep the order, this row must then start over after that earlier message.
    */
-  const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
-    !restartedKeys.has(laneOf(envelope.message)) &&
+  const keepsOrder = ({ predecessor, lane }: HeldWork): boolean =>
+    !restartedKeys.has(lane) &&
     (predecessor === undefined || predecessor.result === 'succeeded' || adopted.has(predecessor))
   return envelopes.filter((envelope) => {
     const work = own.get(envelope.lease.id)

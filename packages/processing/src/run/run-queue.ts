@@ -83,15 +83,10 @@ export function createRunQueue(): RunQueue {
     waitingInLanes -= behind.length
     return behind
   }
-  const behindOf = (work: HeldWork): HeldWork[] => {
-    const lane = laneOf(work.envelope.message)
-    return (lane === undefined ? undefined : lanes.get(lane)) ?? []
-  }
+  const behindOf = ({ lane }: HeldWork): HeldWork[] =>
+    (lane === undefined ? undefined : lanes.get(lane)) ?? []
   const next = (): HeldWork | undefined => urgent.shift() ?? ready.shift()
-  const cutKey = (work: HeldWork): HeldWork[] => {
-    const lane = laneOf(work.envelope.message)
-    return lane === undefined ? [] : cut(lane)
-  }
+  const cutKey = ({ lane }: HeldWork): HeldWork[] => (lane === undefined ? [] : cut(lane))
   const takeStartable: RunQueue['takeStartable'] = (matches) =>
     [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
   const takeBehind: RunQueue['takeBehind'] = (matches) => {
@@ -109,7 +104,7 @@ export function createRunQueue(): RunQueue {
       return waitingInLanes
     },
     push(work) {
-      const lane = laneOf(work.envelope.message)
+      const { lane } = work
       const behind = lane === undefined ? undefined : lanes.get(lane)
       if (behind !== undefined) {
         behind.push(work)
@@ -157,8 +152,7 @@ export function createRunQueue(): RunQueue {
       ready.prepend(works)
     },
     successorOf: (work) => behindOf(work)[0],
-    advanceKey(work) {
-      const lane = laneOf(work.envelope.message)
+    advanceKey({ lane }) {
       if (lane === undefined) return
       const following = lanes.get(lane)?.shift()
       if (following === undefined) {
@@ -168,10 +162,7 @@ export function createRunQueue(): RunQueue {
       waitingInLanes -= 1
       ready.push(following)
     },
-    hasFreed(work) {
-      const lane = laneOf(work.envelope.message)
-      return lane !== undefined && !lanes.has(lane)
-    },
+    hasFreed: ({ lane }) => lane !== undefined && !lanes.has(lane),
     cutKey,
     listStartable: () => [...urgent.list(), ...ready.list()],
     takeStartable,

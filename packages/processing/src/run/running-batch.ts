@@ -78,6 +78,7 @@ export function formBatch(
           givenUp,
           stopping,
           begin,
+          waitToBegin: first.context.waitToBegin.bind(first.context),
           runMs: () => first.runMs(),
           abortOnStopping: first.context.abortOnStopping.bind(first.context),
           // A batch that fails is split, and makes no dead letter.

@@ -55,14 +55,19 @@ export function withTimeoutOr<T, const Fallback>(
 export function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return work
   return new Promise((resolve, reject) => {
+    const fail = (error: Error): void => {
+      signal.removeEventListener('abort', onAbort)
+      reject(error)
+    }
     const onAbort = (): void => {
-      reject(signal.reason as Error)
+      fail(signal.reason as Error)
     }
     if (signal.aborted) onAbort()
-    signal.addEventListener('abort', onAbort, { once: true })
-    work.then(resolve, reject).finally(() => {
+    else signal.addEventListener('abort', onAbort)
+    work.then((value) => {
       signal.removeEventListener('abort', onAbort)
-    })
+      resolve(value)
+    }, fail)
   })
 }
 
