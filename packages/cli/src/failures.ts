@@ -1,5 +1,6 @@
 /* Explains why a command has failed. The advice of a storage is written for the application, and can be wrong for an operator. */
 import type { Command } from 'commander'
+import { isLiteBusError } from '@litebus/core'
 import { hasCondition } from '@litebus/processing/internal'
 import { otherInstallations, unselectedInstallations } from './catalog.ts'
 import type { Settings } from './settings.ts'
@@ -17,7 +18,8 @@ export async function explainFailure(
     // The storage advises a migration, which would create a second, empty schema beside that of the service.
     const lacksService =
       command?.name() !== 'migrate' &&
-      text.includes('migrate') &&
+      isLiteBusError(error) &&
+      error.reason === 'notInstalled' &&
       (await unselectedInstallations(settings)) !== undefined
     return lacksService ? [elsewhere] : [text, elsewhere]
   }

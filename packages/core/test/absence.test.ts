@@ -28,7 +28,9 @@ describe('a dependency that is unavailable at startup', () => {
     const { time, worker, relay } = arrange()
     expect(worker.isNews(refused)).toBe(true)
     expect(relay.isNews(failed('migrate', 'read ECONNRESET'))).toBe(false)
-    expect(relay.isNews(failed('subscribe', 'Could not use q: there was no connection'))).toBe(false)
+    expect(relay.isNews(new StoreUnavailableError('Could not subscribe', { reason: 'unreachable' }))).toBe(
+      false,
+    )
     expect(worker.isNews(refused)).toBe(false)
     time.nowMs += 60_000
     expect(relay.isNews(refused)).toBe(true)

@@ -1,5 +1,10 @@
 import { InvalidOperationError, StoreUnavailableError, type Clock, type MessageStore } from '@litebus/core'
-import type { NewTimer, PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
+import {
+  notInstalledError,
+  type NewTimer,
+  type PartitionPlace,
+  type PartitionRecord,
+} from '@litebus/core/adapter'
 import { andThen } from '@litebus/core/internal'
 import type { MemoryTimers } from './timers.ts'
 import { OpenTransaction, type MemoryTransaction, type Transactions } from './transaction.ts'
@@ -54,7 +59,7 @@ export function createMemoryPartition({
     if (place?.name === bound[0]) return undefined
     const fault = `the storage of partition ${bound[0]}, found ${place ? `that of partition ${place.name}` : 'one that is not yet a partition'}`
     return transaction === undefined
-      ? new StoreUnavailableError(`expected ${fault}; check the partitions, and start the bus first`)
+      ? notInstalledError(`expected ${fault}`, 'check the partitions, and start the bus first')
       : new InvalidOperationError(
           `expected a transaction on ${fault}; open it on the tenant's storage once the bus has started`,
         )

@@ -25,4 +25,5 @@ export async function abortableRequest<T>(
 /** The request timed out and may have taken effect. */
 class RequestTimeout extends Error {
   override readonly name = 'RequestTimeout'
+  readonly reason = 'unreachable'
 }

@@ -150,7 +150,7 @@ Jobs: 3, with conflicts: 2, unchecked: 0.
   ])
   expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([3, { unchecked: 2 }])
   const ofShop = await check({ SERVICE: 'shop' })
-  expect(ofShop).toEqual([1, expect.stringMatching(/litebus_shop.*; correct service/u)])
+  expect(ofShop).toEqual([1, expect.stringMatching(/litebus_shop.*: correct service/u)])
   expect(ofShop).toEqual([1, expect.not.stringMatching(/start|migrate: true/u)])
   expect(await check({ SERVICE: 'shop', PLACE: 'litebus_billing' })).toEqual([
     2,

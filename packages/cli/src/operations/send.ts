@@ -105,8 +105,7 @@ async function readPayload(argument: string | undefined, file: string | undefine
 /** Windows shells, and others without outer quotes, remove the double quotes of an argument. */
 function explainLostQuotes(error: unknown, { body }: SendRequest): never {
   const isUnquoted = typeof body === 'string' && !/["\u2018-\u201f]/u.test(body)
-  if (!isUnquoted || !isLiteBusError(error, 'ARGUMENT_INVALID') || !error.message.includes('a syntax error'))
-    throw error
+  if (!isUnquoted || !isLiteBusError(error) || error.reason !== 'jsonSyntax') throw error
   throw new UsageError(
     `${error.message}. The argument has no double quotes, so the shell may have removed them: put the payload into a file, and pass it with --file`,
   )

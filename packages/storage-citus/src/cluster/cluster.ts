@@ -1,4 +1,4 @@
-import { StoreUnavailableError } from '@litebus/core'
+import { notInstalledError } from '@litebus/core/adapter'
 import type { Relocations } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'
 import { installPartition, upgradePartition } from '../schema/install.ts'
@@ -49,8 +49,9 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
       }),
   )
   const missing = (partition: string): Error =>
-    new StoreUnavailableError(
-      `expected schema "${schemaOfPartition(base, partition)}", found none: migrate first, with \`schema.migrate()\` of the storage, or start the bus`,
+    notInstalledError(
+      `expected schema "${schemaOfPartition(base, partition)}", found none`,
+      'migrate first, with `schema.migrate()` of the storage, or start the bus',
     )
   const open: Cluster['open'] = async (partition) => {
     const relocations = (await read()).get(partition)

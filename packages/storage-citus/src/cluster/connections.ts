@@ -53,7 +53,8 @@ export class NodeClient extends TidyClient {
 
 /** Runs statements with a timeout, after which the client has to be closed. */
 export function runOn(client: PostgresTransaction, limitMs: number): Run {
-  const onLate = (): Error => new StoreUnavailableError(`Citus did not respond within ${String(limitMs)} ms`)
+  const onLate = (): Error =>
+    new StoreUnavailableError(`Citus did not respond within ${String(limitMs)} ms`, { reason: 'unreachable' })
   return async (text, values) =>
     (await withTimeout(statement(client, text, values), { clock: systemClock, limitMs, onLate })).rows
 }

@@ -1,4 +1,5 @@
 import { isLiteBusError, StoreUnavailableError } from '@litebus/core'
+import { notInstalledError } from '@litebus/core/adapter'
 import { errnoOf } from './server-errors.ts'
 
 const locked =
@@ -19,7 +20,6 @@ const findings: Readonly<Record<number | string, string>> = {
   1045: 'the server refuses the login: check the user and the password',
   1049: 'the database does not exist: create it, or correct its name',
   1142: denied,
-  1146: 'a table is missing: start the bus with migrate: true, or call storage.schema.migrate()',
   1203: full,
   1205: locked,
   1213: 'there was a deadlock with another transaction, after which the server has rolled back the transaction: run the transaction again',
@@ -44,6 +44,12 @@ export function translateError(doing: string, error: unknown): Error {
   const errno = errnoOf(error)
   // A failed connection to a name with several addresses has a code, but an empty message.
   const said = typeof message === 'string' && message !== '' ? message : String(code)
+  if (errno === 1146)
+    return notInstalledError(
+      `Could not ${doing}: a table is missing (MySQL error 1146: ${said})`,
+      'start the bus with migrate: true, or call storage.schema.migrate()',
+      error,
+    )
   // Error 1226 names the limit of the user. Only one of its four limits concerns open connections.
   const found =
     (errno === 1226 && !said.includes('max_user_connections') ? quota : findings[errno ?? String(code)]) ??

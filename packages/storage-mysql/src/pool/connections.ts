@@ -251,6 +251,7 @@ export function createConnections(options: ResolvedOptions, telemetry: Telemetry
             : 'nothing was written'
           return new StoreUnavailableError(
             `Could not ${doing}: there was no answer from MySQL within ${String(limitMs)} ms; ${outcome}`,
+            { reason: 'unreachable' },
           )
         },
       }),

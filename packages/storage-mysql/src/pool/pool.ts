@@ -98,7 +98,7 @@ export class Pool<T extends Pooled> {
     const timer = setTimeout(() => {
       const found = this.#busy.size === 0 ? 'the server does not answer' : `they are all in use: ${remedy}`
       const text = `Could not get a connection to MySQL within ${String(waitMs)} ms: ${found}`
-      this.#refuse(waiter, this.#failure ?? new StoreUnavailableError(text))
+      this.#refuse(waiter, this.#failure ?? new StoreUnavailableError(text, { reason: 'unreachable' }))
     }, waitMs)
     return promise.finally(() => {
       clearTimeout(timer)

@@ -10,7 +10,7 @@
  * column `is_complete` says so: a package reads every value except 1 as "the version before this one is installed".
  */
 import { OptionsError, StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
-import { sleep, type SchemaInfo } from '@litebus/core/adapter'
+import { notInstalledError, sleep, type SchemaInfo } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { errors, ifBusy, ifServerSays } from '../errors/server-errors.ts'
 import { nameOf } from '../sql/literals.ts'
@@ -18,7 +18,7 @@ import type { Names } from '../sql/names.ts'
 import { integer, type Row, type Run } from '../sql/rows.ts'
 import { fourthVersion } from './fourth-version.ts'
 import { secondVersion } from './second-version.ts'
-import { examineServer, type ServerFacts } from './server.ts'
+import { examineServer, type ServerFacts, type ServerFault } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
 import { thirdVersion } from './third-version.ts'
 
@@ -92,6 +92,7 @@ interface Progress {
 const completion = { unfinished: 0, complete: 1, servesPrevious: 2 } as const
 
 const doing = 'migrate the schema'
+const textOf = ({ problem, remedy }: ServerFault): string => `${problem}: ${remedy}`
 const pauseMs = 1000
 
 export function createSchema(parts: SchemaParts): Schema {
@@ -131,13 +132,15 @@ export function createSchema(parts: SchemaParts): Schema {
     return installed === 0 ? [createLog, ...statements] : statements
   }
 
-  function versionFault({ installed, servesPrevious = false }: Progress): string | undefined {
+  function versionError({ installed, servesPrevious = false }: Progress): Error | undefined {
     if (installed === expected || (servesPrevious && installed === expected + 1)) return undefined
-    const remedy =
-      installed > expected
-        ? 'update @litebus/storage-mysql'
-        : 'migrate first, with `litebus migrate`, storage.schema.migrate() or a bus that has migrate: true'
-    return `expected schema version ${String(expected)} in the tables ${names.prefix}* of the database ${names.database}, found ${installed === 0 ? 'none' : `version ${String(installed)}`}: ${remedy}`
+    const problem = `expected schema version ${String(expected)} in the tables ${names.prefix}* of the database ${names.database}, found ${installed === 0 ? 'none' : `version ${String(installed)}`}`
+    return installed > expected
+      ? new StoreUnavailableError(`${problem}: update @litebus/storage-mysql`)
+      : notInstalledError(
+          problem,
+          'migrate first, with `litebus migrate`, storage.schema.migrate() or a bus that has migrate: true',
+        )
   }
 
   const warnOnce: Logger['warn'] = (message, ...fields) => {
@@ -160,13 +163,14 @@ export function createSchema(parts: SchemaParts): Schema {
   }
   async function refuseUnsafe(): Promise<ServerFacts> {
     const facts = await examine()
-    if (facts.faults.length > 0) throw new OptionsError('mysqlStorage', facts.faults)
+    if (facts.faults.length > 0) throw new OptionsError('mysqlStorage', facts.faults.map(textOf))
     return facts
   }
   async function check(): Promise<ServerFacts> {
     const facts = await examine()
-    const fault = facts.faults.join('; ') || versionFault(await progress())
-    if (fault !== undefined) throw new StoreUnavailableError(fault)
+    if (facts.faults.length > 0) throw new StoreUnavailableError(facts.faults.map(textOf).join('; '))
+    const error = versionError(await progress())
+    if (error !== undefined) throw error
     return facts
   }
 
@@ -205,8 +209,8 @@ export function createSchema(parts: SchemaParts): Schema {
       await refuseUnsafe()
       if ((await progress()).installed < expected) await maintenance.session(doing, migrateAlone)
       const reached = await progress()
-      const fault = versionFault(reached)
-      if (fault !== undefined) throw new StoreUnavailableError(fault)
+      const error = versionError(reached)
+      if (error !== undefined) throw error
       return { installed: reached.installed, expected }
     },
     sql: async () => script(remaining(await progress())),
@@ -220,7 +224,7 @@ export function createSchema(parts: SchemaParts): Schema {
         checked = undefined
         throw error
       })),
-    isUsable: async () => versionFault(await progress()) === undefined,
+    isUsable: async () => versionError(await progress()) === undefined,
     inspect,
     distrust: () => (checked = undefined),
     refuseUnsafe,

@@ -6,10 +6,15 @@ import type { Names } from '../sql/names.ts'
 import { integer, integerOrNull, text } from '../sql/rows.ts'
 import { tableComment } from './tables.ts'
 
+/** A reason why the storage would be unsafe on a server. */
+export interface ServerFault {
+  readonly problem: string
+  readonly remedy: string
+}
+
 /** What {@link examineServer} has found. */
 export interface ServerFacts {
-  /** Why the storage would be unsafe here, one sentence each. */
-  readonly faults: readonly string[]
+  readonly faults: readonly ServerFault[]
   /** The application's tables in the same database whose writes a rollback does not undo. */
   readonly untransactional: readonly string[]
   /** Names the kind of cluster, if the server is one of several nodes that accept writes. */
@@ -35,15 +40,20 @@ const trialStatement = `SELECT LAST_INSERT_ID(), ${now}, JSON_UNQUOTE(JSON_EXTRA
   JSON_CONTAINS_PATH('[1]', 'one', '$[0]')`
 
 /** The fault of a server that reports this `VERSION()`, if it has one. */
-export function versionFault(version: string): string | undefined {
+export function versionFault(version: string): ServerFault | undefined {
   const expected = 'expected MySQL 8.0 or later, or MariaDB 10.11 or later'
   if (/tidb/iu.test(version))
-    return `${expected}, found TiDB, which ignores the locks of SKIP LOCKED, so that a message would run twice at once`
+    return {
+      problem: `${expected}, found TiDB, which ignores the locks of SKIP LOCKED, so that a message would run twice at once`,
+      remedy: 'use another server',
+    }
   const isMariaDb = /mariadb/iu.test(version)
   // MariaDB 10 may put "5.5.5-" before its version, for old clients.
   const [, major = 0, minor = 0] = (/^(?:5\.5\.5-)?(\d+)\.(\d+)/u.exec(version) ?? []).map(Number)
   const isRecent = isMariaDb ? major > 10 || (major === 10 && minor >= 11) : major >= 8
-  return isRecent ? undefined : `${expected}, found version ${version}: upgrade the server`
+  return isRecent
+    ? undefined
+    : { problem: `${expected}, found version ${version}`, remedy: 'upgrade the server' }
 }
 
 function clusterOf(settings: ReadonlyMap<string, string>): string | undefined {
@@ -66,8 +76,10 @@ export async function examineServer(database: Database, names: Names): Promise<S
     const errno = errnoOf(error) ?? 0
     if (!notUnderstood.includes(errno)) throw error
     const { message } = (error as Error).cause as Error
-    const fault = `expected a server that can run the statements of the storage, found one that refuses them (MySQL error ${String(errno)}, ${message}): update @litebus/storage-mysql, or connect directly to a version of MySQL or MariaDB that it supports`
-    return { faults: [fault], untransactional: [], cluster: undefined, packetBytes: 0 }
+    const problem = `expected a server that can run the statements of the storage, found one that refuses them (MySQL error ${String(errno)}, ${message})`
+    const remedy =
+      'update @litebus/storage-mysql, or connect directly to a version of MySQL or MariaDB that it supports'
+    return { faults: [{ problem, remedy }], untransactional: [], cluster: undefined, packetBytes: 0 }
   }
 }
 
@@ -83,9 +95,11 @@ async function readFacts(database: Database, names: Names): Promise<ServerFacts>
     new Map((await database.read(doing, sql)).map((row) => [text(row.Variable_name), text(row.Value)]))
   const logging = await show(`SHOW GLOBAL VARIABLES LIKE 'binlog_format'`)
   if (integer(server?.has_log) === 1 && logging.get('binlog_format') === 'STATEMENT')
-    faults.push(
-      'expected a binary log in row or mixed format, found binlog_format = STATEMENT, with which the server refuses writes at READ COMMITTED: set binlog_format to ROW',
-    )
+    faults.push({
+      problem:
+        'expected a binary log in row or mixed format, found binlog_format = STATEMENT, with which the server refuses writes at READ COMMITTED',
+      remedy: 'set binlog_format to ROW',
+    })
   const replication = await show(`SHOW VARIABLES WHERE Variable_name IN
     ('wsrep_on', 'wsrep_provider', 'group_replication_single_primary_mode', 'group_replication_group_name')`)
   const rows = await database.read(
@@ -103,13 +117,15 @@ async function readFacts(database: Database, names: Names): Promise<ServerFacts>
   const own = tables.filter(({ name }) => names.all.includes(name))
   for (const { name, engine, comment } of own) {
     if (comment !== tableComment)
-      faults.push(
-        `expected the table ${name} to belong to LiteBus, found another table of that name: choose another tablePrefix`,
-      )
+      faults.push({
+        problem: `expected the table ${name} to belong to LiteBus, found another table of that name`,
+        remedy: 'choose another tablePrefix',
+      })
     else if (engine !== 'InnoDB')
-      faults.push(
-        `expected the table ${name} to use InnoDB, found ${engine}: run ALTER TABLE ${name} ENGINE = InnoDB`,
-      )
+      faults.push({
+        problem: `expected the table ${name} to use InnoDB, found ${engine}`,
+        remedy: `run ALTER TABLE ${name} ENGINE = InnoDB`,
+      })
   }
   return {
     faults,

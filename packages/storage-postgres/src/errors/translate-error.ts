@@ -4,11 +4,18 @@ import {
   isLiteBusError,
   StoreUnavailableError,
 } from '@litebus/core'
+import { notInstalledError } from '@litebus/core/adapter'
 import { errorType } from '@litebus/core/internal'
 import { LibraryTransactionOver, asAfterSwitchOver, SequenceBehindError } from './internal-errors.ts'
 import { isFailedLogin, isPasswordFailure } from './login-errors.ts'
 
-const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
+/** The SQLSTATE codes that mean that the schema is missing or outdated, with their descriptions. */
+const notInstalled: Readonly<Record<string, string>> = {
+  '3F000': 'the schema does not exist',
+  '42P01': 'a table of the schema is missing',
+  '42703': 'a column of the schema is missing',
+  '42883': 'a function of the schema is missing',
+}
 
 /** What to do about a server that refuses further connections. */
 export const fullServerRemedy =
@@ -26,7 +33,6 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['0A000', 'the server does not support the statement; it may be a read-only standby'],
   ['28', 'the database refused the login'],
   ['3D000', 'the database does not exist'],
-  ['3F000', `the schema does not exist: ${migrateFirst}`],
   ['25006', 'the database is read-only'],
   ['25P03', 'the transaction was idle too long'],
   ['25P04', 'the transaction exceeded the transaction_timeout of the server'],
@@ -39,9 +45,6 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
     '42501',
     'the role lacks a privilege: check its grants, for example with `litebus doctor`; the first migration needs `grant create on database`',
   ],
-  ['42P01', `a table of the schema is missing: check the name of the schema, or ${migrateFirst}`],
-  ['42703', `a column of the schema is missing: ${migrateFirst}`],
-  ['42883', `a function of the schema is missing: ${migrateFirst}`],
   ['42804', 'the schema is of another version'],
   ['53300', `the server allows no more connections: ${fullServerRemedy}`],
   ['53', 'the database has run out of a resource'],
@@ -129,10 +132,8 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     )
   }
   if (state === 'LB008') {
-    return new StoreUnavailableError(
-      `expected to ${doing} in ${partitionFault(error)}; check the connection of the partition, and start the bus first`,
-      { cause: error },
-    )
+    const problem = `expected to ${doing} in ${partitionFault(error)}`
+    return notInstalledError(problem, 'check the connection of the partition, and start the bus first', error)
   }
   if (state === 'LB011') {
     return new InvalidOperationError(
@@ -140,6 +141,12 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
       { cause: error },
     )
   }
+  if (state in notInstalled)
+    return notInstalledError(
+      `Could not ${doing}: ${String(notInstalled[state])} (SQLSTATE ${state})`,
+      'check the name of the schema, or call `schema.migrate()` of the storage before the service starts',
+      error,
+    )
   if (state === '23505') return takenBy(error) ?? error
   if (state === '08P01' && isFailedLogin(error))
     return new StoreUnavailableError(`Could not ${doing}: ${loginFault(error)}`, { cause: error })

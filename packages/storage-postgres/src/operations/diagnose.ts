@@ -21,21 +21,19 @@ export async function diagnose(
   const read: Run = (text, values) => database.read('check the installation', text, values)
   const unreadable = await checkPermissions(read, names, { users: [], access: 'read' })
   if (unreadable.length > 0) return unreadable
-  const schema = createSchemaManager(database, names)
+  // Administrators may add indexes for their own queries.
+  const schema = createSchemaManager(database, names, undefined, { acceptsIndexes: true })
   const { installed, expected } = await schema.version()
   const { faults } = await schema.validate()
-  // Administrators may add indexes for their own queries.
-  const drift = faults
-    .filter((fault) => !/^index .* is not of this schema$/u.test(fault))
-    .map((problem): Finding => ({
-      check: 'schema',
-      severity: 'error',
-      problem,
-      remedy:
-        installed < expected
-          ? 'Check the name of the service or schema. If it is right, run litebus migrate.'
-          : 'Run litebus migrate. If the difference remains, restore the definition that litebus migrate --sql prints without a database.',
-    }))
+  const drift = faults.map((problem): Finding => ({
+    check: 'schema',
+    severity: 'error',
+    problem,
+    remedy:
+      installed < expected
+        ? 'Check the name of the service or schema. If it is right, run litebus migrate.'
+        : 'Run litebus migrate. If the difference remains, restore the definition that litebus migrate --sql prints without a database.',
+  }))
   if (installed < expected) return drift
   return [
     ...drift,

@@ -55,7 +55,7 @@ export function checkOut(
     const giveUp = (found: string, options?: ErrorOptions): void => {
       endWait()
       gate.cancel(onAnswer)
-      reject(new StoreUnavailableError(`Could not ${doing}: ${found}`, options))
+      reject(new StoreUnavailableError(`Could not ${doing}: ${found}`, { ...options, reason: 'unreachable' }))
     }
     // A pool of the application may give up sooner than the store.
     const waitMs = Math.min(

@@ -13,6 +13,8 @@ interface Expected {
   readonly manifest: Readonly<Record<string, string>>
   /** Whether this package defines the functions. Their record is then ignored, since a tool may have altered the script. */
   readonly hasOwnFunctions: boolean
+  /** Whether further indexes may exist. */
+  readonly acceptsIndexes: boolean
 }
 
 /** Lists every object that is missing, changed or added, except for the search indexes. */
@@ -20,7 +22,7 @@ export async function findDrift(
   run: Run,
   names: Names,
   migrations: readonly Migration[],
-  { manifest, hasOwnFunctions }: Expected,
+  { manifest, hasOwnFunctions, acceptsIndexes }: Expected,
 ): Promise<readonly string[]> {
   const found = await readManifest(run, names, migrations)
   const intact = hasOwnFunctions ? await checkFunctions(run, names, migrations) : new Map<string, boolean>()
@@ -28,7 +30,8 @@ export async function findDrift(
     const [recorded, actual] = [manifest[name], found.get(name)]
     if (searchIndexName.test(name) || intact.get(name) === true) return []
     if (actual === undefined) return `${name} is missing`
-    if (recorded === undefined) return `${name} is not of this schema`
+    if (recorded === undefined)
+      return acceptsIndexes && name.startsWith('index ') ? [] : `${name} is not of this schema`
     if (intact.has(name)) return `${name}: expected the definition of this package, found another`
     return unqualified(actual, names) === unqualified(recorded, names)
       ? []

@@ -1,3 +1,5 @@
+import { StoreUnavailableError } from '@litebus/core'
+import { notInstalledError } from '@litebus/core/adapter'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { literal, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -32,14 +34,18 @@ export async function readInstalled(run: Run, names: Names, watch?: PartitionWat
 }
 
 /** Explains why a package that expects the given version cannot use the installed schema; undefined if it can. */
-export function versionFault(
+export function versionError(
   { version, oldest }: Installed,
   expected: number,
   { schemaName }: Names,
-): string | undefined {
-  const subject = `expected schema "${schemaName}" of version ${String(expected)}`
+): Error | undefined {
+  const found = `expected schema "${schemaName}" of version ${String(expected)}, found`
   if (version === 0)
-    return `${subject}, found none: migrate first, with \`schema.migrate()\` of the storage, or start the bus`
-  if (oldest > expected) return `${subject}, found the newer ${String(oldest)}: update this package`
-  return version < expected ? `${subject}, found ${String(version)}: migrate first` : undefined
+    return notInstalledError(
+      `${found} none`,
+      'migrate first, with `schema.migrate()` of the storage, or start the bus',
+    )
+  if (oldest > expected)
+    return new StoreUnavailableError(`${found} the newer ${String(oldest)}: update this package`)
+  return version < expected ? notInstalledError(`${found} ${String(version)}`, 'migrate first') : undefined
 }

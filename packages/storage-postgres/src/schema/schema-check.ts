@@ -1,11 +1,10 @@
-import { StoreUnavailableError } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Housekeeping } from '../database/housekeeping.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import type { PartitionWatch } from '../partition/watch.ts'
 import { hasCitus } from './citus.ts'
-import { readInstalled, versionFault } from './installed.ts'
+import { readInstalled, versionError } from './installed.ts'
 import { expectedVersion } from './migrations.ts'
 import { refuseSequenceBehind } from './sequences.ts'
 import { refuseServer } from './server.ts'
@@ -50,8 +49,8 @@ export function createSchemaCheck({
   let isMigrated = false
   const checkVersion = async (run: Run): Promise<void> => {
     await refuseServer(run)
-    const fault = versionFault(await readInstalled(run, names, watch), expectedVersion, names)
-    if (fault !== undefined) throw new StoreUnavailableError(fault)
+    const error = versionError(await readInstalled(run, names, watch), expectedVersion, names)
+    if (error !== undefined) throw error
     isMigrated = true
   }
   const checkAll = async (run: Run): Promise<void> => {

@@ -5,7 +5,7 @@ import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import { refuseCitusLayout } from './citus.ts'
 import { findDrift } from './drift.ts'
-import { readInstalled, versionFault } from './installed.ts'
+import { readInstalled, versionError } from './installed.ts'
 import { readManifest, storeManifestsSql } from './manifest.ts'
 import { lockNewSchema, migrationScript, migrationStatements } from './migration-plan.ts'
 import { migrations as released } from './migrations.ts'
@@ -71,12 +71,13 @@ export type PlainSchemaManager = Omit<SchemaManager, 'migrate'> & {
 
 /**
  * Builds the schema manager of an installation, with the migrations of this package. An older package still works with
- * a schema whose newer migrations are all additive.
+ * a schema whose newer migrations are all additive. With `acceptsIndexes`, `validate` accepts indexes that others have added.
  */
 export function createSchemaManager(
   database: Database,
   names: Names,
   migrations: readonly Migration[] = released,
+  { acceptsIndexes = false }: { readonly acceptsIndexes?: boolean } = {},
 ): PlainSchemaManager {
   const read: Run = (text, values) => database.read('read the schema', text, values)
   const expected = migrations.at(-1)?.version ?? 0
@@ -88,8 +89,8 @@ export function createSchemaManager(
         await run(`select ${lockNewSchema(names)}`, [])
         await refuseServer(run)
         const found = await readInstalled(run, names)
-        if (found.oldest > expected)
-          throw new StoreUnavailableError(String(versionFault(found, expected, names)))
+        const tooNew = found.oldest > expected && versionError(found, expected, names)
+        if (tooNew) throw tooNew
         if (found.version === 0) await refuseCitusLayout(run, names)
         const restored = found.version === 0 ? await restoredVersion(run, names, migrations) : 0
         if (found.version + restored === 0) refuseForeign(await readManifest(run, names, migrations), names)
@@ -104,7 +105,7 @@ export function createSchemaManager(
       }),
     async validate() {
       const installed = await readInstalled(read, names)
-      const fault = versionFault(installed, expected, names)
+      const fault = versionError(installed, expected, names)?.message
       if (fault !== undefined) return { valid: false, faults: [fault] }
       const [row] = await read(`select manifest from ${names.migration} where version = $1::integer`, [
         String(expected),
@@ -119,7 +120,7 @@ export function createSchemaManager(
       // A newer package has installed its own functions, and those of a movable store are rewritten.
       const hasOwnFunctions = installed.version === expected && !names.isMovable
       const faults = [
-        ...(await findDrift(read, names, migrations, { manifest, hasOwnFunctions })),
+        ...(await findDrift(read, names, migrations, { manifest, hasOwnFunctions, acceptsIndexes })),
         ...(await sequenceFaults(read, names)),
       ]
       return { valid: faults.length === 0, faults }

@@ -127,6 +127,15 @@ export class StoreUnavailableError extends LiteBusError {
   }
 }
 
+/** The error of a storage whose schema or partition is missing or outdated. `advice` is written for the application. */
+export function notInstalledError(problem: string, advice: string, cause?: unknown): StoreUnavailableError {
+  return new StoreUnavailableError(`${problem}: ${advice}`, {
+    reason: 'notInstalled',
+    problem,
+    ...(cause !== undefined && { cause }),
+  })
+}
+
 /**
  * The broker cannot be used now, because the connection is lost or blocked, or has timed out. Retry later. Logs show
  * the text of this error, but not its `cause`.

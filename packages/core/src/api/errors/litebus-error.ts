@@ -23,12 +23,25 @@ function hasInstance(this: typeof LiteBusError, value: unknown): boolean {
   return false
 }
 
+/**
+ * Why an error has occurred, where tools need more than its code. Later releases may add reasons.
+ *
+ * - `notInstalled`: the database lacks the schema or partition of the storage, or has an earlier version of it.
+ * - `unreachable`: a server has not answered, or there was no connection to it.
+ * - `jsonSyntax`: the text of a payload has a syntax error.
+ */
+export type ErrorReason = 'notInstalled' | 'unreachable' | 'jsonSyntax'
+
 /** Optional details of an error. */
 export interface LiteBusErrorOptions {
   /** The error that led to this one. It is kept, never logged by LiteBus. */
   readonly cause?: unknown
   /** If the error is about a delivery: what was wrong with that delivery. */
   readonly deliveryFault?: DeliveryFault
+  /** Why it has occurred. */
+  readonly reason?: ErrorReason | undefined
+  /** Its message without the advice, for a tool that has better advice. */
+  readonly problem?: string
 }
 
 /**
@@ -45,6 +58,10 @@ export class LiteBusError extends Error {
   readonly code: LiteBusErrorCode
   /** If the error is about a delivery: what was wrong with that delivery. Unlike `message`, this is safe to log. */
   readonly deliveryFault?: DeliveryFault
+  /** Why it has occurred, if its code covers several reasons. */
+  declare readonly reason?: ErrorReason
+  /** With the reason `notInstalled`: its message without the advice. */
+  declare readonly problem?: string
 
   /** Builds an error; subclasses fix the code. */
   constructor(code: LiteBusErrorCode, message: string, options?: LiteBusErrorOptions) {
@@ -52,6 +69,8 @@ export class LiteBusError extends Error {
     this.name = new.target.name
     this.code = code
     if (options?.deliveryFault !== undefined) this.deliveryFault = options.deliveryFault
+    if (options?.reason !== undefined) this.reason = options.reason
+    if (options?.problem !== undefined) this.problem = options.problem
     Object.defineProperty(this, brand, { value: true })
   }
 }

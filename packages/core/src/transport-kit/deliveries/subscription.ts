@@ -257,6 +257,7 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     const onLate = (): Error =>
       new TransportUnavailableError(
         `Could not subscribe to ${request.source}: there was no answer within ${String(attachTimeoutMs)} ms`,
+        { reason: 'unreachable' },
       )
     const asked = driver.attach(AbortSignal.any([over.signal, attempt.signal]))
     // Do not wait for a synchronous attach: it may have delivered already, and a connection loss may follow at once.

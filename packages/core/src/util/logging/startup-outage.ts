@@ -1,5 +1,5 @@
 import { errorFields } from '../../api/errors/error-type.ts'
-import { isLiteBusError } from '../../api/errors/litebus-error.ts'
+import { isLiteBusError, type LiteBusError } from '../../api/errors/litebus-error.ts'
 import { sleep } from '../time/waits.ts'
 import type { Clock, Timer } from '../../ports/runtime/clock.ts'
 import type { LogFields, Logger } from '../../ports/runtime/logger.ts'
@@ -138,9 +138,12 @@ function isUnavailable(error: unknown): boolean {
 
 const unreachable = 'unreachable'
 
-/** Network errors count as one cause: the same unreachable server may refuse, reset or time out on different attempts. */
+/**
+ * Network errors count as one cause: the same unreachable server may refuse, reset or time out on different attempts. These are
+ * the codes of Node, and the texts of clients that give no code. Our own errors have the reason `unreachable`.
+ */
 const ofTheNetwork =
-  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|there was no connection|socket closed|timeout exceeded|within \d+ ms/i
+  /\bE(?:CONN[A-Z]+|PIPE|TIMEDOUT|HOSTUNREACH|NETUNREACH|NOTFOUND|AI_AGAIN)\b|connection (?:terminated|timeout)|socket closed|timeout exceeded/i
 
 const maxDepth = 8
 
@@ -149,9 +152,9 @@ function causeOf(error: unknown): string {
   let text = ''
   let link = error
   for (let depth = 0; depth < maxDepth && typeof link === 'object' && link !== null; depth += 1) {
-    const { code, message, cause } = link as Partial<Record<'code' | 'message' | 'cause', unknown>>
+    const { code, message, reason, cause } = link as Partial<LiteBusError>
     text = `${String(code)} ${String(message)}`
-    if (ofTheNetwork.test(text)) return unreachable
+    if (reason === unreachable || ofTheNetwork.test(text)) return unreachable
     link = cause
   }
   return text

@@ -25,7 +25,10 @@ export function withTimeout<T>(
   const result = new Promise<T>((resolve, reject) => {
     const fail: (error: unknown) => void = reject
     const timer = clock.schedule(limitMs, () => {
-      reject(onLate?.() ?? new Error(`no answer within ${String(limitMs)} ms`))
+      reject(
+        onLate?.() ??
+          Object.assign(new Error(`no answer within ${String(limitMs)} ms`), { reason: 'unreachable' }),
+      )
     })
     untilAborted(Promise.resolve(work), signal).then(
       (value) => {

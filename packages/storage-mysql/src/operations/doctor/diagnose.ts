@@ -48,16 +48,12 @@ export async function diagnose(
 
 /** What the start of a bus refuses, and what it warns of. */
 function checkSettings({ faults, untransactional }: ServerFacts, names: Names): Finding[] {
-  const findings = faults.map((fault): Finding => {
-    // A fault ends with its remedy, if it has one.
-    const [found, remedy = 'use another server'] = fault.split(/: (?!.*: )/u)
-    return {
-      check: 'schema',
-      severity: 'error',
-      problem: `No bus can start, because the storage ${String(found)}.`,
-      remedy: `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`,
-    }
-  })
+  const findings = faults.map(({ problem, remedy }): Finding => ({
+    check: 'schema',
+    severity: 'error',
+    problem: `No bus can start, because the storage ${problem}.`,
+    remedy: `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`,
+  }))
   const shown = untransactional.filter((table) => !names.all.includes(table)).slice(0, 20)
   if (shown.length > 0)
     findings.push({
