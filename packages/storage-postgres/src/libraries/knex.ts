@@ -3,6 +3,7 @@ import createKnex from 'knex'
 import type { PostgresStorage } from '../storage-type.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isKnexRefusal } from './refusals.ts'
 import { isKnexTransaction, runInKnex } from '../transaction/query-builders.ts'
 import { scopeOfKnex, trackKnex } from '../transaction/tracking/knex.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
@@ -40,6 +41,7 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
     isTransaction: isKnexTransaction,
     hasEnded: (handle) => handle.isCompleted(),
+    isRefusal: isKnexRefusal,
     scopeOf: scopeOfKnex,
     clientOf: runInKnex,
     isCommittedWhole: (handle) =>

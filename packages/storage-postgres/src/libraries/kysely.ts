@@ -4,6 +4,7 @@ import type { Pool } from 'pg'
 import type { PostgresStorage } from '../storage-type.ts'
 import { scopeOfKysely, trackKysely, trackKyselyBuilders } from '../transaction/tracking/kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isKyselyRefusal } from './refusals.ts'
 import {
   hasKyselyEnded,
   isKyselyTransaction,
@@ -46,6 +47,7 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     isTransaction: isKyselyTransaction,
     hasEnded: hasKyselyEnded,
+    isRefusal: isKyselyRefusal,
     scopeOf: scopeOfKysely,
     watch: watchKysely,
     // A manually started transaction may be inside a savepoint, and does not report it.

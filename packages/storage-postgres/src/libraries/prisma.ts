@@ -2,6 +2,7 @@
 import type { PostgresStorage } from '../storage-type.ts'
 import { contextOfPrisma, scopeOfPrisma } from '../transaction/tracking/prisma.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isPrismaRefusal } from './refusals.ts'
 import { isPrisma8Transaction, runInPrisma8, type Prisma8Transaction } from './prisma-8.ts'
 
 /** The `tx` of `prisma.$transaction(async (tx) => …)` up to Prisma 7. */
@@ -31,6 +32,7 @@ export function prismaStorage<
     // Prisma 8 does not show whether a `tx` is that of a nested transaction.
     isCommittedWhole: (handle) =>
       !isPrisma8Transaction(handle) && (contextOfPrisma(handle)?.scopeState.stack.length ?? 0) <= 1,
+    isRefusal: isPrismaRefusal,
     scopeOf: scopeOfPrisma,
     clientOf: (handle) => (text, values) =>
       isPrisma8Transaction(handle)

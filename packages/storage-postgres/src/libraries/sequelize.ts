@@ -3,6 +3,7 @@ import type { PostgresStorage } from '../storage-type.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
 import { scopeOfSequelize } from '../transaction/tracking/sequelize.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isSequelizeRefusal } from './refusals.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
 /** The `transaction` of `sequelize.transaction(async (transaction) => …)`. */
@@ -60,6 +61,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
       const { parent, savepoints } = handle as unknown as Internals
       return parent == null && savepoints?.every(({ finished }) => finished !== undefined) !== false
     },
+    isRefusal: isSequelizeRefusal,
     scopeOf: scopeOfSequelize,
     watch: watchSequelize,
     clientOf: (transaction) => async (text, values) => {

@@ -14,6 +14,9 @@ export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
 /** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
 
+/** Whether an error of a library says that its transaction accepts no statement any more. */
+export type IsRefusal = (error: Error & { readonly code?: unknown }) => boolean
+
 /** What a library reports about its transaction during one call, where the call's mark cannot show it. */
 export interface TransactionWatch {
   /** Whether a savepoint that was open when the call began has been rolled back. */
@@ -33,6 +36,7 @@ export interface TransactionWatch {
  */
 export class LibraryClient implements PostgresTransaction {
   readonly #run: RunInLibrary
+  readonly #isRefusal: IsRefusal
   /** Whether a commit of the transaction proves that what this handle writes now was committed. */
   readonly isCommittedWhole: () => boolean
   /** Starts a watch for a call that begins now, where the library needs one. Other releases of this package use this name. */
@@ -45,10 +49,12 @@ export class LibraryClient implements PostgresTransaction {
     run: RunInLibrary,
     traits: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'> & {
       readonly scope: Scope | undefined
+      readonly isRefusal: IsRefusal
     },
   ) {
     Object.assign(this, { [scopeKey]: traits.scope })
     this.#run = run
+    this.#isRefusal = traits.isRefusal
     this.escapeCause = traits.escapeCause
     this.isCommittedWhole = traits.isCommittedWhole
     this.watchSavepoints = traits.watchSavepoints
@@ -78,7 +84,8 @@ export class LibraryClient implements PostgresTransaction {
       const rows = await this.#run(withTextParameters(query.text), query.values.map(valueOf))
       return { rows: rows.map((row) => Object.values(row).map(textOf)), command: '' }
     } catch (error) {
-      throw serverErrorOf(error)
+      const isRefusal = error instanceof Error && this.#isRefusal(error)
+      throw serverErrorOf(error) ?? (isRefusal ? new LibraryTransactionOver(error) : error)
     }
   }
 }
@@ -106,7 +113,7 @@ function textOf(value: unknown): unknown {
 
 const mostErrors = 20
 
-/** Extracts the server's error from a library's error; libraries nest it under different properties. */
+/** Extracts the server's error from a library's error, if it has one; libraries nest it under different properties. */
 function serverErrorOf(error: unknown): unknown {
   if (isLiteBusError(error)) return error
   const errors = [error]
@@ -126,15 +133,5 @@ function serverErrorOf(error: unknown): unknown {
     }
     if (errors.length < mostErrors) errors.push(cause, original, parent, meta, driverAdapterError)
   }
-  return refusesStatements(error) ? new LibraryTransactionOver(error) : error
-}
-
-/**
- * Libraries refuse statements with their own errors; a lost connection has a system error code or says so in the
- * message.
- */
-function refusesStatements(error: unknown): boolean {
-  if (!(error instanceof Error)) return false
-  const { code, message } = error as Error & { readonly code?: unknown }
-  return !(typeof code === 'string' && /^E[A-Z]+$/.test(code)) && !/connection/i.test(message)
+  return undefined
 }
