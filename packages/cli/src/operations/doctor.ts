@@ -1,5 +1,6 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Finding } from '@litebus/operations'
+import { nameOfStall } from '@litebus/processing/internal'
 import { kindOfPlace, otherInstallations, unselectedInstallations } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, paragraph, plain } from '../terminal.ts'
@@ -121,12 +122,11 @@ async function commandsOf(
   const { operations, scope } = service
   const commands = new Map<Finding, readonly string[]>()
   if (!findings.some(({ check }) => check === 'workers')) return commands
-  for (const { message, problem, cause } of await operations.stalls()) {
-    const item = message && (await operations.messages({ axis: message.axis, ids: [message.id] })).items[0]
-    // A missing worker is reported for its group, and not for a message.
-    const mark = (cause === 'noWorker' ? item?.reason?.text : message?.id) ?? problem
-    const finding = findings.find((one) => one.problem.includes(mark))
+  for (const stall of await operations.stalls()) {
+    const finding = findings.find((one) => one.stall === nameOfStall(stall))
     if (finding === undefined) continue
+    const { message, cause } = stall
+    const item = message && (await operations.messages({ axis: message.axis, ids: [message.id] })).items[0]
     const list = commandLine(cause === 'schedule' ? 'schedules' : 'workers', undefined, scope)
     commands.set(finding, item === undefined ? [list] : await commandsFor(service, item))
   }

@@ -36,7 +36,7 @@ export async function checkPartitions(partitioned: Partitioned): Promise<readonl
     controls: await controlsOf(context.control).catch(() => undefined),
   }))
   // Each partition has its own time for the same pause.
-  const keyOf = ({ problem, remedy }: Finding): string[] => [problem.replaceAll(/T[\d:.]+Z/gu, ''), remedy]
+  const keyOf = ({ problem, key = problem, remedy }: Finding): string[] => [key, remedy]
   const shared = mergeBy(
     reports.map(({ name, findings }) =>
       findings.map((finding) => ({ finding, key: keyOf(finding), names: [name] })),

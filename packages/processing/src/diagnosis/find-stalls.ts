@@ -49,6 +49,20 @@ export interface Stall {
   readonly schedule?: string
 }
 
+/** The member `stall` of the finding that reports a stall. A missing worker is reported for its group, and not for a message. */
+export function nameOfStall({
+  cause,
+  message,
+  schedule = '',
+}: {
+  readonly cause: Stall['cause']
+  readonly message?: Pick<MessageSummary, 'axis' | 'group'> & { readonly id?: string }
+  readonly schedule?: string
+}): string {
+  if (message === undefined) return `${cause} ${schedule}`.trim()
+  return `${message.axis} ${cause === 'noWorker' ? `group ${message.group}` : String(message.id)}`
+}
+
 /** Finds the stalled messages, timers and schedules of a service. */
 export async function findStalls(work: WorkStore, situation: Situation): Promise<readonly Stall[]> {
   return [

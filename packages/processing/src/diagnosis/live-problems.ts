@@ -1,7 +1,7 @@
 import type { ControlChange, Finding, LiveInstance } from '@litebus/core/adapter'
 import { describeReach, describeScope, pausedContractsOf, pauseOf } from '@litebus/core/internal'
 import { scheduleStateOf } from './schedule-state.ts'
-import type { Stall } from './find-stalls.ts'
+import { nameOfStall, type Stall } from './find-stalls.ts'
 import type { Situation } from './situation.ts'
 import type { ProblemSource } from './problem-source.ts'
 
@@ -21,10 +21,21 @@ export async function liveProblems(
     ...pauses.map((pause) => pauseFinding(pause, ticks)),
     ...pausedContractsOf(pauses).flatMap((contract) => checkContractPause(contract, instances)),
     // Pauses and missing workers have checks of their own.
-    ...stalls
-      .filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker')
-      .map(({ problem, remedy }): Finding => ({ check: 'workers', severity: 'error', problem, remedy })),
+    ...stalls.filter(({ cause }) => cause !== 'paused' && cause !== 'noWorker').map(stallFinding),
   ]
+}
+
+function stallFinding(found: Stall): Finding {
+  const { problem, remedy, message } = found
+  const stall = nameOfStall(found)
+  return {
+    check: 'workers',
+    severity: 'error',
+    problem,
+    remedy,
+    stall,
+    ...(message === undefined && { key: stall }),
+  }
 }
 
 /** The last message of a schedule. */
@@ -63,6 +74,7 @@ function pauseFinding(pause: ControlChange, ticks: readonly Tick[]): Finding {
     check: 'workers',
     severity: 'warning',
     problem: `${actor} paused ${describeScope(group)} at ${at.toISOString()}: ${reason}${describeReach(group, publishing)}`,
+    key: JSON.stringify([actor, group, reason, publishing]),
     remedy: [
       ...(tick === undefined
         ? []

@@ -43,7 +43,7 @@ export function heldWaitOf(
       : `The timeout of its step "${step.name}" is held after a start or an outage, since the answer may still be on the broker or in the inbox.`,
     ...(lateMs > overdueMs && {
       remedy:
-        'The hold ends within a minute, unless a partition is down. Check the partitions, the connection to the broker, and the backlog of the queues and the inbox.',
+        'The hold ends when the backlog is gone, or has not shrunk for a minute, unless a partition is down. Check the partitions, the connection to the broker, and the backlog of the queues and the inbox.',
     }),
   }
 }

@@ -9,6 +9,7 @@ import {
 } from '@litebus/core/internal'
 import { isServedBy } from './situation.ts'
 import { readRecordedRetention } from './retention-notes.ts'
+import { nameOfStall } from './find-stalls.ts'
 import type { ProblemSource } from './problem-source.ts'
 import { checkVersions } from './stored-versions.ts'
 import { checkExpiry } from './dead-letter-expiry.ts'
@@ -94,6 +95,7 @@ async function checkWorkers(
         check: 'workers',
         severity: 'error',
         problem: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}. Due in the ${axis}: ${describeCount(due, isEstimate)}.`,
+        stall: nameOfStall({ cause: 'noWorker', message: { axis, group } }),
         remedy:
           axis === 'inbox'
             ? 'Start the service. If the group no longer exists, set removed or storedAs in groups, and cancel or purge its messages.'

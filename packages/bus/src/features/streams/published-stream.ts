@@ -118,6 +118,7 @@ export class PublishedStream {
         check: 'queues',
         severity: isOpen ? 'error' : 'warning',
         problem: parts.join(' '),
+        key: JSON.stringify([this.name, isHeld, !isHeld && absent > 0, unrouted > 0]),
         remedy:
           'Start all subscribers, and replay the stream. If the loss was intended or is repaired, acknowledge it.',
         alarm: { name: this.name, replay: { stream: this.name } },

@@ -80,8 +80,7 @@ export function createTopologyWatch<TTransaction>(
   ]
   const logFindings = (): void => {
     const current = findings()
-    // A count that grows is not a new problem.
-    const keyOf = ({ severity, problem }: Finding): string => severity + problem.replaceAll(/: \d+/gu, '')
+    const keyOf = ({ severity, problem, key = problem }: Finding): string => severity + key
     for (const { severity, problem, remedy } of current.filter((finding) => !logged.has(keyOf(finding))))
       logger[severity === 'error' ? 'error' : 'warn'](problem, { remedy })
     logged = new Set(current.map(keyOf))

@@ -13,6 +13,10 @@ export interface Finding {
   readonly problem: string
   /** What to do. */
   readonly remedy: string
+  /** Equal for two findings whose problems differ only in a time, or in a count that grows. @defaultValue `problem` */
+  readonly key?: string
+  /** Names the stalled message, group, timers or schedule that it reports. */
+  readonly stall?: string
   /** Set if it only says that this login cannot run a check. The gauge of problems does not count it. @defaultValue false */
   readonly isUnchecked?: boolean
   /** Set if it may describe a correct installation, so that `litebus doctor` prints it, but does not fail. @defaultValue false */
