@@ -1,4 +1,4 @@
-import type { Effects } from '../queue/work-store.ts'
+import type { Effects } from './work-store.ts'
 
 /** One call that wants to perform an action. */
 export interface ActionClaim {

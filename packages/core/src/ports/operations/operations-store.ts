@@ -6,7 +6,7 @@ import type { FamilyStore } from './family-store.ts'
 import type { Listed, ListRange } from './list-range.ts'
 import type { RedriveRecord } from './redrive-audit.ts'
 import type { RerunStore } from './rerun-store.ts'
-import type { WorkStore } from '../queue/work-store.ts'
+import type { WorkStore } from './work-store.ts'
 import type { ReplayStore } from './replay-store.ts'
 
 /** A field by which messages can be found. */

@@ -1,4 +1,4 @@
-import type { ActionNote, WorkCount, WorkFilter } from '../queue/work-store.ts'
+import type { ActionNote, WorkCount, WorkFilter } from './work-store.ts'
 
 /** What decides whether a succeeded message can run again. */
 export interface RerunCandidate {
