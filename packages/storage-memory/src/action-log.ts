@@ -5,13 +5,13 @@ import type {
   ErasureSelection,
   Listed,
   TracedErasure,
-  WorkStore,
+  WorkAudit,
 } from '@litebus/core/adapter'
 import { controlRetentionMs, effectsOfBatches, selectedIn } from '@litebus/core/internal'
 import { inRange } from './list-range.ts'
 
 /** The audit of actions. */
-export interface ActionLog extends Pick<WorkStore, 'actions' | 'wholeActions' | 'effectsOf' | 'changedBy'> {
+export interface ActionLog extends WorkAudit {
   /** The number of selected messages that an action has changed. */
   readonly selectedBy: (actionId: string | undefined) => number
   readonly audit: (record: Omit<ActionRecord, 'at'>, erasure?: TracedErasure) => void

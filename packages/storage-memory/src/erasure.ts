@@ -1,5 +1,5 @@
 import type { Clock, StoredMessage } from '@litebus/core'
-import type { Axis, ErasureSelection, NewMessage, TracedErasure, WorkStore } from '@litebus/core/adapter'
+import type { Axis, ErasureSelection, NewMessage, TracedErasure, WorkErasure } from '@litebus/core/adapter'
 import {
   erasureMatcher,
   startsTrail,
@@ -41,7 +41,7 @@ export function createMemoryErasure({
   tenants,
   audit,
   erasedBy,
-}: Parts): Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'> {
+}: Parts): WorkErasure {
   const store: ReturnType<typeof createMemoryErasure> = {
     sagasChangedBy: (ids) =>
       sagas.withBody().filter(({ progress }) => progress.steps.some(({ messageId }) => ids.has(messageId))),

@@ -1,14 +1,9 @@
-import type { ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
+import type { ErasureCounts, ErasureTrail, WorkErasure, WorkStore } from '@litebus/core/adapter'
 import type { FanOut } from './fan-out.ts'
 import { added } from './merge.ts'
 
-type ErasureStore = Pick<
-  WorkStore,
-  'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy' | 'sampledColumns' | 'keyUses'
->
-
 /** What decides whether data is gone, or a key can be destroyed. A part of the answer would mislead, so each call needs all partitions. */
-export function combineErasure(stores: FanOut<WorkStore>): ErasureStore {
+export function combineErasure(stores: FanOut<WorkStore>): WorkErasure & Pick<WorkStore, 'keyUses'> {
   const each = (): Promise<WorkStore[]> => stores.all((store) => Promise.resolve(store))
   return {
     countErasable: async (selection) => total(await stores.all((store) => store.countErasable(selection))),

@@ -1,4 +1,4 @@
-import type { Axis, MessageSummary, WorkStore } from '@litebus/core/adapter'
+import type { Axis, MessageSummary, WorkLists } from '@litebus/core/adapter'
 import { scheduleStateOf } from './schedule-state.ts'
 import { holdsOf, overdueMs, standstillMs, type Situation } from './situation.ts'
 import { reasonOf } from './wait-reason.ts'
@@ -64,7 +64,7 @@ export function nameOfStall({
 }
 
 /** Finds the stalled messages, timers and schedules of a service. */
-export async function findStalls(work: WorkStore, situation: Situation): Promise<readonly Stall[]> {
+export async function findStalls(work: WorkLists, situation: Situation): Promise<readonly Stall[]> {
   return [
     ...(await stalledMessages(work, 'inbox', situation)),
     ...(await stalledMessages(work, 'outbox', situation)),
@@ -73,7 +73,7 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
   ]
 }
 
-async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
+async function stalledMessages(work: WorkLists, axis: Axis, situation: Situation): Promise<Stall[]> {
   const heldWaits = situation.instances.flatMap((one) => one.heldWaits ?? [])
   const reports = situation.instances.flatMap(({ processors = [] }) =>
     processors.filter((one) => one.axis === axis),

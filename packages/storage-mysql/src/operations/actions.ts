@@ -5,7 +5,7 @@ import type {
   ErasureSelection,
   Listed,
   TracedErasure,
-  WorkStore,
+  WorkAudit,
 } from '@litebus/core/adapter'
 import { controlRetentionMs, effectsOfBatches } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
@@ -85,9 +85,7 @@ export async function readEffects(read: Read, t: Tables, condition: string): Pro
   )
 }
 
-export function createActionLists(
-  context: Context,
-): Pick<WorkStore, 'actions' | 'wholeActions' | 'effectsOf' | 'changedBy'> {
+export function createActionLists(context: Context): WorkAudit {
   const { action, subject } = context.t
   const read = operatorsReader(context)
   const batches = (conditions: readonly (string | undefined)[], limit: number): Promise<readonly Row[]> =>

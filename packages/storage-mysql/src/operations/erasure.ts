@@ -6,7 +6,7 @@ import type {
   NewMessage,
   SagaRecord,
   TracedErasure,
-  WorkStore,
+  WorkErasure,
 } from '@litebus/core/adapter'
 import {
   addedIdsOf,
@@ -46,7 +46,7 @@ import { cancelTimeouts } from './change-service.ts'
 import { changeTimer, scanTimers } from './pending-timers.ts'
 import { hasIds, pathsToIds, trailOf } from './trail.ts'
 
-export type Erasing = Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'>
+export type Erasing = WorkErasure
 
 type Counts = { -readonly [Kind in ErasureKind]?: number }
 

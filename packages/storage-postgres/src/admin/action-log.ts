@@ -1,5 +1,5 @@
 /* The audit of actions. Each batch writes a row in its own transaction, and the rows of one action share their id. */
-import type { ActionRecord, Axis, Effects, WorkStore } from '@litebus/core/adapter'
+import type { ActionRecord, Axis, Effects, WorkAudit } from '@litebus/core/adapter'
 import { isUuid, controlRetentionMs, effectsOfBatches } from '@litebus/core/internal'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../sql/names.ts'
@@ -68,13 +68,10 @@ export async function readEffects(run: Run, names: Names, actionId: string): Pro
 }
 
 /** Creates the lists of batches and of whole actions. */
-export function createActionLists(
-  read: Run,
-  names: Names,
-): Pick<WorkStore, 'actions' | 'wholeActions' | 'effectsOf' | 'changedBy'> {
+export function createActionLists(read: Run, names: Names): WorkAudit {
   const batches = `from ${names.action} b where b.id = a.id`
   const list =
-    (idsAndCount: string, condition: string): WorkStore['actions'] =>
+    (idsAndCount: string, condition: string): WorkAudit['actions'] =>
     async (messageId, { limit, after }) => {
       const rows = await read(
         `select ${micros('a.at')}::text, a.id::text, a.action, a.axis, a.actor, a.reason, a.subject, a.rerun_id::text, a.signal, ${idsAndCount}

@@ -1,4 +1,4 @@
-import type { WorkStore } from '@litebus/core/adapter'
+import type { WorkHistory } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, historyRetentionMs } from '@litebus/core/internal'
 import { failuresOf } from '../admin/query.ts'
 import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
@@ -52,11 +52,7 @@ function outcomes(names: AxisNames, from: string, until: string): string {
 }
 
 /** Creates the history. Outcomes up to a mark are stored by minute; later ones are counted when they are read. */
-export function createHistory(
-  read: Run,
-  write: Write,
-  names: Names,
-): Pick<WorkStore, 'record' | 'history' | 'throughput' | 'timings' | 'pastFailures'> {
+export function createHistory(read: Run, write: Write, names: Names): WorkHistory {
   const { history, historyMark } = names
   const mark = `(select k.counted_until from ${historyMark} k where k.axis = $1::text)`
   return {

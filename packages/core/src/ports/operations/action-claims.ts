@@ -1,4 +1,4 @@
-import type { Effects } from './work-store.ts'
+import type { Effects } from './work-audit.ts'
 
 /** One call that wants to perform an action. */
 export interface ActionClaim {

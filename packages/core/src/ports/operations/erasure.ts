@@ -1,3 +1,6 @@
+import type { SagaRecord } from '../features/saga-store.ts'
+import type { ActionNote } from './work-changes.ts'
+
 /** Selects the content to erase. All given fields must match. */
 export interface ErasureSelection {
   /** The tenant; the empty string selects content without one. */
@@ -54,4 +57,29 @@ export interface TracedErasure extends Erasure {
   readonly trail?: ReadonlySet<string> | undefined
   /** Child jobs that are selected with their parents. */
   readonly children?: ReadonlySet<string> | undefined
+}
+
+/** Finds and erases the content of a tenant, key or correlation id. */
+export interface WorkErasure {
+  /** Counts the selected rows that have content. */
+  countErasable(selection: TracedErasure): Promise<ErasureCounts>
+  /**
+   * Follows a selection within its tenant, starting also from what its earlier erasures have recorded. Undefined beyond
+   * `maxIds`.
+   *
+   * With `from`, which only a partition gets, it starts from those ids instead: the trail of another partition has led to them.
+   */
+  trailOf(
+    selection: ErasureSelection,
+    maxIds: number,
+    from?: readonly string[],
+  ): Promise<ErasureTrail | undefined>
+  /** The instances with a state that have one of these messages among their recorded steps. */
+  sagasChangedBy(
+    ids: ReadonlySet<string>,
+  ): AsyncIterable<Omit<SagaRecord, 'body'>> | Iterable<Omit<SagaRecord, 'body'>>
+  /** The columns with content of which the server keeps samples that an erasure cannot remove. @defaultValue none */
+  sampledColumns?(): Promise<readonly string[]>
+  /** Audits an erasure, then removes content in audited batches. Messages keep their identities, with an empty digest. */
+  erase(erasure: TracedErasure, note: ActionNote): Promise<ErasureCounts>
 }

@@ -1,7 +1,7 @@
 import type { JobRecord } from '../features/job-store.ts'
 import type { Rerun } from './rerun-store.ts'
 import type { RepeatedStep, StepRecord } from '../features/step-record.ts'
-import type { ActionNote, MessageChange } from './work-store.ts'
+import type { ActionNote, MessageChange } from './work-changes.ts'
 
 /** A step without its value. */
 export interface StepOutline extends Omit<StepRecord, 'value'> {

@@ -1,4 +1,5 @@
-import type { ActionNote, WorkCount, WorkFilter } from './work-store.ts'
+import type { ActionNote } from './work-changes.ts'
+import type { WorkCount, WorkFilter } from './work-lists.ts'
 
 /** What decides whether a succeeded message can run again. */
 export interface RerunCandidate {

@@ -1,4 +1,4 @@
-import type { ActionNote } from '../operations/work-store.ts'
+import type { ActionNote } from '../operations/work-changes.ts'
 
 /** The place of a store among the partitions of its service. */
 export interface PartitionPlace {

@@ -1,5 +1,5 @@
 import type { ActionClaim, ActionClaims } from '../../ports/operations/action-claims.ts'
-import type { Effects } from '../../ports/operations/work-store.ts'
+import type { Effects } from '../../ports/operations/work-audit.ts'
 
 /** What a store keeps of an action id. */
 export interface ClaimRecord extends Pick<ActionClaim, 'fields' | 'owner'> {

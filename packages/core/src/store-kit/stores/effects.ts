@@ -1,6 +1,7 @@
 /* Plans, results and the audit count what an action does in the same way: by effect, and apart for the relatives of its messages. */
 import type { Rewind } from '../../ports/operations/family-store.ts'
-import type { ActionRecord, Effect, Effects, MessageChange } from '../../ports/operations/work-store.ts'
+import type { ActionRecord, Effect, Effects } from '../../ports/operations/work-audit.ts'
+import type { MessageChange } from '../../ports/operations/work-changes.ts'
 
 /** The usual effect of each change. */
 export const effectOfAction: Readonly<

@@ -1,7 +1,8 @@
 /* Every public filter translates into one selection, so that a store implements each condition once. */
 import type { DeadLetterSearch } from '../../ports/operations/dead-letter-query.ts'
 import type { MessageFilter } from '../../ports/operations/message-query.ts'
-import type { MessageChange, WorkFilter } from '../../ports/operations/work-store.ts'
+import type { MessageChange } from '../../ports/operations/work-changes.ts'
+import type { WorkFilter } from '../../ports/operations/work-lists.ts'
 import { statesOfOutcomes } from './outcomes.ts'
 
 /** Selects rows. All given fields must match. `from` and `before` are those of `WorkFilter`. */

@@ -1,5 +1,5 @@
 import type { Failure } from '../../policies/failure.ts'
-import type { MessageChange } from '../../ports/operations/work-store.ts'
+import type { MessageChange } from '../../ports/operations/work-changes.ts'
 
 /** How long a store keeps counts and former dead letters. */
 export const historyRetentionMs: number = 30 * 86_400_000
