@@ -32,9 +32,12 @@ export interface OperationsStorage {
   /** Its queries. */
   readonly operations: Omit<
     OperationsStore,
-    'reruns' | 'families' | 'work' | 'oldestPayloadAgeMs' | 'waitsFor'
+    'reruns' | 'families' | 'work' | 'oldestPayloadAgeMs' | 'waitsFor' | 'hasProcessor'
   > & {
-    readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses' | 'record'>
+    readonly work: Omit<
+      WorkStore,
+      'signal' | 'behindWorkflows' | 'versionUses' | 'record' | 'countBySteps' | 'countAmong' | 'bodyStarts'
+    >
   }
   /** Its pauses and limits. */
   readonly control: Pick<ControlLog, 'record' | 'pauses' | 'history' | 'limits'>

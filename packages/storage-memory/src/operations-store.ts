@@ -88,6 +88,10 @@ export function createMemoryOperations({
         })),
       )
     },
+    hasProcessor: (axis, group) =>
+      Promise.resolve(
+        rowsOf(axis).some((row) => (row.message.group ?? defaultGroup) === group && isHeld(row, clock.now())),
+      ),
     activity(axis, windowMs) {
       const to = clock.now()
       const from = to - windowMs

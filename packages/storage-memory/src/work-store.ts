@@ -30,7 +30,7 @@ import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
 import { outcomeOfRow } from './outcomes.ts'
 import { createMemoryReruns } from './reruns.ts'
-import { cleansUp, type Row } from './row.ts'
+import { cleansUp, currentStepOf, isHeld, type Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
 import type { MemorySagas } from './sagas.ts'
 import type { MemoryTimers } from './timers.ts'
@@ -131,6 +131,24 @@ export function createMemoryWork({
       const rows = selectWork(axes[axis].state, filter, clock.now())
       return Promise.resolve(tally(rows.map((row) => fieldsOf(row, clock.now())[by])).slice(0, 100))
     },
+    countBySteps(filter) {
+      const rows = selectWork(axes.inbox.state, filter, clock.now())
+      return Promise.resolve(tally(rows.flatMap((row) => currentStepOf(row)?.name ?? [])).slice(0, 100))
+    },
+    countAmong(axis, { activity, ...filter }) {
+      const { length } = selectWork(axes[axis].state, filter, clock.now()).filter(
+        (row) =>
+          activity === undefined ||
+          (row.place === 'queue' && !isHeld(row, clock.now()) && currentStepOf(row)?.activity === activity),
+      )
+      return Promise.resolve({ count: length, isExact: true })
+    },
+    bodyStarts: (axis, ids, maxBytes) =>
+      Promise.resolve(
+        selectWork(axes[axis].state, { ids }, clock.now())
+          .filter(({ payload }) => payload === 'stored')
+          .map(({ message: { id, body } }) => ({ id, body: Uint8Array.from(body.subarray(0, maxBytes)) })),
+      ),
     countRetryingSteps: () =>
       Promise.resolve(
         selectWork(axes.inbox.state, {}, clock.now()).filter(

@@ -56,10 +56,13 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
     await using service = await startService(kind)
     for (const tenantId of ['a', 'a', 'a', 'b']) await service.bus.send(order, {}, { ...later, tenantId })
     const work = service.storage.operations.work
-    const counts = [3, 5].map(async (maxRows) => work.countAmong?.('inbox', { tenant: 'b' }, maxRows))
+    const counts = [3, 5].map(async (maxRows) => work.countAmong('inbox', { tenant: 'b' }, maxRows))
     expect(await Promise.all(counts)).toEqual(
       kind === 'memory'
-        ? [undefined, undefined]
+        ? [
+            { count: 1, isExact: true },
+            { count: 1, isExact: true },
+          ]
         : [
             { count: 0, isExact: false },
             { count: 1, isExact: true },

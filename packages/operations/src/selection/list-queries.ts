@@ -1,9 +1,9 @@
 import type { Axis, BoundedCount } from '@litebus/core/adapter'
-import { definedOptions, isUuid } from '@litebus/core/internal'
+import { definedOptions } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import { lacksPayloads } from '../hidden-errors.ts'
-import type { Context } from '../options.ts'
-import { inEachStore } from '../partitions/each-store.ts'
+import type { Context, StoreContext } from '../options.ts'
+import { inEachStore, onlyStoreOf } from '../partitions/each-store.ts'
 import type { MessageSelection, WithContract } from '../service-types.ts'
 import { countSome } from './select-messages.ts'
 
@@ -51,26 +51,13 @@ export function createListQueries(context: Context): ListQueries {
       if (context.hideErrorTexts === true) throw lacksPayloads('read them')
       if (given.length === 0) return []
       const { axis, ids } = readRequest('selection', { axis: givenAxis, ids: given })
-      const read = (one: Context, partition?: string): Promise<PayloadStart[]> =>
-        readStarts(one, axis, ids).then((starts) =>
-          starts.map(({ id, body: bytes }) => definedOptions<PayloadStart>({ id, partition, bytes })),
-        )
-      return (await context.partitioned?.each.read(read))?.flat() ?? read(context)
+      const read = (one: StoreContext, partition?: string): Promise<PayloadStart[]> =>
+        one.work
+          .bodyStarts(axis, ids, startBytes)
+          .then((starts) =>
+            starts.map(({ id, body: bytes }) => definedOptions<PayloadStart>({ id, partition, bytes })),
+          )
+      return (await context.partitioned?.each.read(read))?.flat() ?? read(onlyStoreOf(context))
     },
   }
-}
-
-async function readStarts(
-  { store, storage }: Context,
-  axis: Axis,
-  ids: readonly string[],
-): Promise<readonly { readonly id: string; readonly body: Uint8Array }[]> {
-  if (store.work.bodyStarts !== undefined) return store.work.bodyStarts(axis, ids, startBytes)
-  const starts = []
-  for (const id of ids.filter(isUuid)) {
-    const record = await storage[axis].get(id)
-    if (record?.payload === 'stored')
-      starts.push({ id, body: Uint8Array.from(record.message.body.subarray(0, startBytes)) })
-  }
-  return starts
 }

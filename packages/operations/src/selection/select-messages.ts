@@ -14,7 +14,7 @@ import type {
 import { isNewestFirst } from '@litebus/core/internal'
 import { readSituation, reasonOf, type Situation } from '@litebus/processing/internal'
 import { noteOnCount, type Note } from '../notes/note.ts'
-import type { Context } from '../options.ts'
+import type { Context, StoreContext } from '../options.ts'
 import { explain } from '../overviews.ts'
 import { readPage } from '../pages.ts'
 import { inEachStore } from '../partitions/each-store.ts'
@@ -86,10 +86,8 @@ export async function listMessages(
 /** Asks only for the groups of a page whether they have a processor. */
 function withoutQueueScan(context: Context, situation: Situation): Situation {
   const answers = new Map<string, Promise<boolean>>()
-  const ask = async (axis: Axis, group: string): Promise<boolean> => {
-    const found = await inEachStore(context, async ({ store }) => store.hasProcessor?.(axis, group))
-    return found.includes(undefined) ? situation.hasProcessor(axis, group) : found.includes(true)
-  }
+  const ask = async (axis: Axis, group: string): Promise<boolean> =>
+    (await inEachStore(context, ({ store }) => store.hasProcessor(axis, group))).includes(true)
   return {
     ...situation,
     hasProcessor: (axis, group) => answers.getOrInsertComputed(`${axis} ${group}`, () => ask(axis, group)),
@@ -179,11 +177,8 @@ async function countBy(
 ): Promise<readonly WorkCount[]> {
   if (!needsScan(criteria)) {
     if (by !== 'step') return context.work.count(axis, criteria, by)
-    const counts =
-      axis === 'inbox'
-        ? await inEachStore(context, async ({ store }) => store.work.countBySteps?.(criteria))
-        : []
-    if (counts.every((one) => one !== undefined)) return largestCounts(counts, 100)
+    if (axis === 'outbox') return []
+    return largestCounts(await inEachStore(context, ({ store }) => store.work.countBySteps(criteria)), 100)
   }
   const counts = new Map<string, number>()
   for await (const { items: messages } of scan(context, axis, criteria))
@@ -194,19 +189,15 @@ async function countBy(
   return largestCounts([[...counts].map(([name, count]) => ({ name, count }))], 100)
 }
 
-/** Counts the selected messages among `maxRows` rows, or among fewer if the store cannot apply all criteria. */
+/** Counts the selected messages of one store among `maxRows` rows, or among fewer if the store cannot apply all criteria. */
 export async function countSome(
-  context: Context,
+  context: StoreContext,
   axis: Axis,
   selection: Selection,
   maxRows: number,
 ): Promise<BoundedCount> {
   const criteria = await resolveSelection(context, axis, selection)
-  if (
-    context.work.countAmong !== undefined &&
-    !isBeyondStore(criteria) &&
-    criteria.encryptionKey === undefined
-  )
+  if (!isBeyondStore(criteria) && criteria.encryptionKey === undefined)
     return context.work.countAmong(axis, criteria, maxRows)
   const rows = await context.work.browse(axis, criteria, { limit: maxExamined + 1 })
   const ids = rows.slice(0, maxExamined).map(({ item }) => item.message.id)

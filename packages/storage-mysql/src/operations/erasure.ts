@@ -46,11 +46,9 @@ import { cancelTimeouts } from './change-service.ts'
 import { changeTimer, scanTimers } from './pending-timers.ts'
 import { hasIds, pathsToIds, trailOf } from './trail.ts'
 
-export type Erasing = WorkErasure
-
 type Counts = { -readonly [Kind in ErasureKind]?: number }
 
-export function createErasing(axes: Readonly<Record<Axis, Context>>): Erasing {
+export function createErasing(axes: Readonly<Record<Axis, Context>>): WorkErasure {
   const { inbox, outbox } = axes
   const add = (counts: Counts, kind: ErasureKind | undefined): void => {
     if (kind !== undefined) counts[kind] = (counts[kind] ?? 0) + 1

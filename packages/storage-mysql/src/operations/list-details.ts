@@ -13,7 +13,7 @@ const isRetryingStep = `${stateName} IN ('awaiting', 'retryScheduled') AND ${has
 /** Creates the bounded counts and the starts of payloads. */
 export function createListDetails(
   axes: Readonly<Record<Axis, Context>>,
-): Required<Pick<WorkStore, 'countAmong' | 'bodyStarts'>> {
+): Pick<WorkStore, 'countAmong' | 'bodyStarts'> {
   return {
     async countAmong(axis, { activity, ...filter }, maxRows) {
       const context = axes[axis]

@@ -37,9 +37,9 @@ await describeWithServices('a list', ['startMysqlNode'], ({ startMysqlNode }) =>
           .map((one) => one.message.id)
           .reverse(),
       )
-      expect(await operations.hasProcessor?.('inbox', 'default')).toBe(true)
-      expect(await operations.hasProcessor?.('inbox', 'other')).toBe(false)
-      expect(await operations.work.countAmong?.('inbox', {}, 100)).toEqual({ count: 100, isExact: false })
+      expect(await operations.hasProcessor('inbox', 'default')).toBe(true)
+      expect(await operations.hasProcessor('inbox', 'other')).toBe(false)
+      expect(await operations.work.countAmong('inbox', {}, 100)).toEqual({ count: 100, isExact: false })
       const after = await reads()
       // Reading the counters adds to them.
       expect(after - before - ((await reads()) - after)).toBeLessThan(3000)

@@ -144,8 +144,8 @@ export interface OperationsStore {
   blockedKeys(axis: Axis, range: ListRange): Promise<readonly Listed<BlockedKey>[]>
   /** The groups that have unfinished messages. */
   backlogs(axis: Axis): Promise<readonly GroupBacklog[]>
-  /** As in `backlogs`, for one group. A store may look for leases only at the front of the group. @defaultValue the caller reads `backlogs` */
-  hasProcessor?(axis: Axis, group: string): Promise<boolean>
+  /** As in `backlogs`, for one group. A store may look for leases only at the front of the group. */
+  hasProcessor(axis: Axis, group: string): Promise<boolean>
   /** The last `windowMs`, or less if that has too many messages, divided into equal intervals. */
   activity(axis: Axis, windowMs: number, intervals: number): Promise<ActivityWindow>
   /** Milliseconds since the oldest succeeded message that still has its payload has ended; 0 if there is none. */

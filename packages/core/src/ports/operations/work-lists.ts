@@ -199,19 +199,19 @@ export interface WorkLists {
     filter: WorkFilter,
     by: 'state' | 'group' | 'contract' | 'tenant',
   ): Promise<readonly WorkCount[]>
-  /** Like `count`, by the name of the current step. It leaves out the messages that have none. @defaultValue the caller counts the items of `browse` */
-  countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
+  /** Like `count`, by the name of the current step. It leaves out the messages that have none. */
+  countBySteps(filter: WorkFilter): Promise<readonly WorkCount[]>
   /**
    * Counts the matches among about `maxRows` rows of each place in which they can be. Unlike `browse`, it applies the whole
-   * filter. `activity` selects the workflows whose step waits for its next attempt. @defaultValue the caller counts some items of `browse`
+   * filter. `activity` selects the workflows whose step waits for its next attempt.
    */
-  countAmong?(
+  countAmong(
     axis: Axis,
     filter: Omit<WorkFilter, 'encryptionKey'> & { readonly activity?: 'retry' | undefined },
     maxRows: number,
   ): Promise<BoundedCount>
-  /** The first bytes of the stored bodies of up to 1000 messages. @defaultValue the caller reads each whole message */
-  bodyStarts?(
+  /** The first bytes of the stored bodies of up to 1000 messages. */
+  bodyStarts(
     axis: Axis,
     ids: readonly string[],
     maxBytes: number,
