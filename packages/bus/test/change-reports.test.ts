@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { createChangeReports } from '../src/features/workflows/job/change-reports.ts'
+import { createChangeReports } from '../src/features/workflows/scope/change-reports.ts'
 
 const renamed = { step: 'charge', instead: 'bill card' }
 const day = 86_400_000

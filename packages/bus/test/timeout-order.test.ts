@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { holdingInOrder } from '../src/features/workflows/job/timeout-order.ts'
+import { holdingInOrder } from '../src/features/workflows/scope/timeout-order.ts'
 
 it('holds a later timeout of a run until the earlier one has ended, or is no longer asked about', async () => {
   const clock = manualClock()

@@ -1,7 +1,7 @@
 /* Records for operators at which step a workflow is running, waiting or has failed. */
 import { errorFields, type CurrentStep, type Timer } from '@litebus/core/adapter'
 import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
-import type { RunParts, StepRules } from './run-parts.ts'
+import type { RunParts, StepRules } from './step-rules.ts'
 
 /**
  * The interval at which a run writes its running steps to the store. It does so only if another one has started last, or if one

@@ -3,7 +3,7 @@ import type { StepRecord } from '@litebus/core/adapter'
 import { createStandIn, NoteError, reviveValue } from '@litebus/core/internal'
 import { encodeJobValue, skipFault } from '../../job-values.ts'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts } from './run-parts.ts'
+import type { RunParts } from './step-rules.ts'
 import type { StepOutcome } from '../engine/call.ts'
 
 /** Text that may have been a `Date`. A value with such a text always gets notes, which tells it from one of release 2.0. */

@@ -17,7 +17,7 @@ import type { HandlerGroup } from '../../../plan/groups.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { hasExemptSteps } from '../log/expected-steps.ts'
 import { decryptSteps } from '../log/open-job.ts'
-import { keyRuleOf, unchosenWait } from '../job/ordering-key.ts'
+import { keyRuleOf, unchosenWait } from '../scope/ordering-key.ts'
 import { dryRun, type DryRun } from './dry-run.ts'
 import {
   afterGuess,

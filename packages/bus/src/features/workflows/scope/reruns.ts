@@ -6,7 +6,7 @@
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts } from './run-parts.ts'
+import type { RunParts } from '../calls/step-rules.ts'
 import type { NewStep } from '../log/step-log.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { RunParts } from '../calls/run-parts.ts'
+import type { RunParts } from '../calls/step-rules.ts'
 
 type HoldsTimeout = RunParts<unknown>['holdsTimeout']
 

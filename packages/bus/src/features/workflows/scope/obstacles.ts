@@ -10,7 +10,7 @@ import type { BusPlan } from '../../../plan/plan.ts'
 import { unchosenWait } from './ordering-key.ts'
 import type { Change } from '../engine/replay.ts'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts } from '../calls/run-parts.ts'
+import type { RunParts } from '../calls/step-rules.ts'
 import type { Grace } from '../engine/run.ts'
 
 const unavailableMs = 1000
