@@ -6,13 +6,9 @@ it('holds a later timeout of a run until the earlier one has ended, or is no lon
   const clock = manualClock()
   let hasBacklog = true
   const holds = holdingInOrder(() => Promise.resolve(hasBacklog), clock)
-  expect([await holds('job', 10), await holds('job', 20)]).toEqual([true, true])
+  expect([await holds(10), await holds(20)]).toEqual([true, true])
   hasBacklog = false
-  expect([await holds('job', 30), await holds('job', 10), await holds('job', 30)]).toEqual([
-    true,
-    false,
-    true,
-  ])
+  expect([await holds(30), await holds(10), await holds(30)]).toEqual([true, false, true])
   await clock.advance(5000)
-  expect(await holds('job', 30)).toBe(false)
+  expect(await holds(30)).toBe(false)
 })

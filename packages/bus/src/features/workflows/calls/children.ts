@@ -10,7 +10,8 @@ import { hasResult, resultOf, withAccepted, withoutAccepted } from '../log/child
 import { formerChildren } from '../scope/reruns.ts'
 import { unchosenCancellationCode } from '../scope/cancellations.ts'
 import { invalidStep, RunEnd } from '../engine/run-end.ts'
-import type { ChildrenCall, RunParts, StepRules } from './step-rules.ts'
+import type { RunScope } from '../scope/run-scope.ts'
+import type { ChildrenCall, StepRules } from './step-rules.ts'
 import { causesOf } from '../definition/step-error.ts'
 import type { NewStep } from '../log/step-log.ts'
 import type { ChildOutcome } from '../definition/types.ts'
@@ -34,24 +35,26 @@ const childShape = {
   correlationId: 'any?',
 } as const
 
-interface Parts<TTransaction> extends RunParts<TTransaction> {
+/** One call of `run` or `runAll`. */
+interface Parent<TTransaction> {
+  readonly scope: RunScope<TTransaction>
   readonly rules: StepRules<TTransaction>
   readonly call: Call
 }
 
 /** Implements `runAll`. */
 export async function runChildren<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   step: NewStep,
   given: ChildrenCall,
 ): Promise<StepOutcome<unknown>> {
-  const { record, outcomes } = await awaitChildren(parts, step, given, { throws: false })
+  const { record, outcomes } = await awaitChildren(parent, step, given, { throws: false })
   return { position: record.position, value: outcomes }
 }
 
 /** Implements `run`, which throws unless its child has succeeded. */
 export async function runChild<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   step: NewStep,
   given: ChildrenCall,
 ): Promise<StepOutcome<unknown>> {
@@ -59,17 +62,17 @@ export async function runChild<TTransaction>(
     record,
     family,
     outcomes: [outcome],
-  } = await awaitChildren(parts, step, given, { throws: true })
+  } = await awaitChildren(parent, step, given, { throws: true })
   const returned = { position: record.position, value: outcome }
   if (outcome === undefined || outcome.state === 'succeeded') return returned
   if (family.isThrown !== true) {
     // Release 1.7 has stored this end, and returned the outcome. A job that has made a call since then has lost `hasFailures`,
     // and keeps its path. For any other job, the throw is stored first, because its next call removes that flag too.
     // A resumable handler has kept the flag, so there a later step shows that the job went on.
-    const hasLaterStep = parts.log.namesOf(({ position }) => position > record.position).length > 0
+    const hasLaterStep = parent.scope.log.namesOf(({ position }) => position > record.position).length > 0
     if (record.hasFailures !== true || (record.writer !== 'workflow' && hasLaterStep)) return returned
-    if (!parts.rules.stopAt)
-      await parts.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
+    if (!parent.rules.stopAt)
+      await parent.scope.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
   }
   const fields = errorFieldsOf(given.job.name, outcome)
   const [end] = family.ends
@@ -78,8 +81,8 @@ export async function runChild<TTransaction>(
   const identity =
     stored === undefined || fields.code === 'CHILD_FAILED'
       ? undefined
-      : fieldsOfIdentity(stored, parts.errors.classes)
-  return parts.rules.failChild({ ...record, failureCode: fields.code }, { ...fields, ...identity })
+      : fieldsOfIdentity(stored, parent.scope.errors.classes)
+  return parent.rules.failChild({ ...record, failureCode: fields.code }, { ...fields, ...identity })
 }
 
 /** The members of the `StepError` for a child that has not succeeded. */
@@ -104,7 +107,7 @@ function errorFieldsOf(
 
 /** Sends the child jobs of a step, unless an earlier run has sent them, and waits until all have ended. */
 async function awaitChildren<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   step: NewStep,
   given: ChildrenCall,
   { throws }: { readonly throws: boolean },
@@ -113,31 +116,32 @@ async function awaitChildren<TTransaction>(
   readonly family: ChildEnds
   readonly outcomes: ChildOutcome<unknown>[]
 }> {
-  const { log, clock, rules, reach, call, checkCancellation } = parts
+  const { scope, rules, call } = parent
+  const { log, clock, obstacles } = scope
   const { job } = given
   const stored = log.find(step.name)
-  let record = stored ?? (await sendChildren(parts, step, given))
+  let record = stored ?? (await sendChildren(parent, step, given))
   const { children: ids = [] } = record
   const family = JSON.parse(String(record.value)) as ChildEnds
   const { contract, ends } = family
   if (contract !== job.name)
-    throw parts.holdRedefined(step.name, `the job ${contract}`, `the job ${job.name}`)
+    throw obstacles.holdRedefined(step.name, `the job ${contract}`, `the job ${job.name}`)
   if (rules.onOtherCount && Array.isArray(given.messages) && given.messages.length !== ids.length)
     rules.onOtherCount(step.name)
   if (rules.stopAt && record.endedAt === undefined) await rules.stopAt(call)
   let areCancelled = false
-  if (stored === undefined && record.endedAt === undefined && !(await stayFor(parts, job.name, record)))
-    areCancelled = await awaitChange(parts, record, ids)
+  if (stored === undefined && record.endedAt === undefined && !(await stayFor(parent, job.name, record)))
+    areCancelled = await awaitChange(parent, record, ids)
   while (record.endedAt === undefined) {
-    const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
+    const { unfinished, happenedAt } = await obstacles.reach(readEnds(scope, job, record, ends))
     if (unfinished.length > 0) {
       const value = JSON.stringify(family)
       // Redriven children get a new deadline, because the former deadline would cancel them at once.
       const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, given, undefined) : {}
       const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
       if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
-      if (areCancelled) await awaitCleanup(parts, unfinished)
-      else areCancelled = await awaitChange(parts, record, unfinished)
+      if (areCancelled) await awaitCleanup(parent, unfinished)
+      else areCancelled = await awaitChange(parent, record, unfinished)
     } else {
       // All children have ended. Other calls of the workflow may be ready too, and the function has to get the
       // outcomes in the order in which they happened. So `waitFor` delays this step while another call has an earlier
@@ -146,7 +150,7 @@ async function awaitChildren<TTransaction>(
       // This wait is skipped if `hasFailures` is set. The step has then ended once before, and is only reading its
       // failed children again after a redrive, so it keeps its former place in the order of outcomes.
       if (record.hasFailures !== true) {
-        await checkCancellation()
+        await scope.job.checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
         if (
           isAborted(call) &&
@@ -160,7 +164,7 @@ async function awaitChildren<TTransaction>(
       record = await log.save({ ...record, value: JSON.stringify(family), endedAt: clock.now(), hasFailures })
     }
   }
-  return { record, family, outcomes: await outcomesOf(parts, job, ids, ends) }
+  return { record, family, outcomes: await outcomesOf(scope, job, ids, ends) }
 }
 
 /**
@@ -168,19 +172,20 @@ async function awaitChildren<TTransaction>(
  * cancellation of the parent finds every child in that record.
  */
 async function sendChildren<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   step: NewStep,
   given: ChildrenCall,
 ): Promise<StepRecord> {
-  const { log, jobs, rules, context, contextOf, enter } = parts
+  const { scope, rules } = parent
+  const { log, context } = scope
   const { job, messages } = given
-  jobs.expectJob(job)
+  scope.children.expectJob(job)
   const count = Array.isArray(messages) ? messages.length : undefined
   if (count === undefined || count > maxChildren)
     throw invalidStep(
       `step "${step.name}": expected a list of at most ${String(maxChildren)} messages, found ${String(count ?? typeof messages)}; use one step for each part`,
     )
-  const reading = formerChildren(parts, step, job.name)
+  const reading = formerChildren(scope, step, job.name)
   const former = reading && (await reading)
   const { sender, sendKeys, timeoutMs, options } = rules.planChildren(
     step.name,
@@ -199,13 +204,15 @@ async function sendChildren<TTransaction>(
   }))
   const batch = new ChildBatch(entries)
   const send = async (transaction: TTransaction): Promise<NewStep> => {
-    const receipts = await enter('children', contextOf(sender, transaction), ({ sendBatch }) =>
-      sendBatch<unknown>(job, batch.entries, options),
-    ).catch((error: unknown) => {
-      throw isOversized(error)
-        ? RunEnd.rejected('STEP_VALUE_INVALID', `a child of the step "${step.name}": ${error.message}`)
-        : error
-    })
+    const receipts = await scope
+      .enter('children', scope.contextOf(sender, transaction), ({ sendBatch }) =>
+        sendBatch<unknown>(job, batch.entries, options),
+      )
+      .catch((error: unknown) => {
+        throw isOversized(error)
+          ? RunEnd.rejected('STEP_VALUE_INVALID', `a child of the step "${step.name}": ${error.message}`)
+          : error
+      })
     if (former) return former(receipts.map(({ id }) => id))
     const children = batch.childrenOf(receipts)
     const family: ChildEnds = { contract: job.name, ends: children.map(() => null) }
@@ -215,7 +222,7 @@ async function sendChildren<TTransaction>(
       endedAt: count === 0 ? step.startedAt : undefined,
       children,
       value: JSON.stringify(family),
-      ...(parts.call.mustFinish === true && { mustFinish: true }),
+      ...(parent.call.mustFinish === true && { mustFinish: true }),
     }
   }
   for (;;) {
@@ -226,7 +233,7 @@ async function sendChildren<TTransaction>(
       // The transaction was rolled back because some children exist already. Their states are read here, and
       // not inside the transaction, because the read needs a connection of its own, and the pool may have only
       // one.
-      batch.replaceCancelled(await parts.reach(jobs.read(batch.repeated)))
+      batch.replaceCancelled(await scope.obstacles.reach(scope.children.read(batch.repeated)))
     }
   }
 }
@@ -241,14 +248,15 @@ function isOversized(error: unknown): error is Error {
  * they have all ended meanwhile.
  */
 async function stayFor<TTransaction>(
-  { jobs, attempts, call, clock }: Parts<TTransaction>,
+  { scope, call }: Parent<TTransaction>,
   contractName: string,
   { children = [], dueAt: deadline = Infinity }: StepRecord,
 ): Promise<boolean> {
-  const dueAt = clock.now() + stayMs.longest
-  const slot = deadline > dueAt && !isAborted(call) ? attempts.spareSlot() : undefined
+  const dueAt = scope.clock.now() + stayMs.longest
+  const slot = deadline > dueAt && !isAborted(call) ? scope.worker.attempts.spareSlot() : undefined
   let haveEnded = false
-  const stay = slot && jobs.awaitEnds(contractName, children, slot)?.then((answer) => (haveEnded = answer))
+  const stay =
+    slot && scope.children.awaitEnds(contractName, children, slot)?.then((answer) => (haveEnded = answer))
   if (stay !== undefined) await call.waitFor({ dueAt, stay, polls: true, onAbort: 'poll' })
   return haveEnded
 }
@@ -258,26 +266,27 @@ async function stayFor<TTransaction>(
  * the call is aborted first, cancels the children. Returns whether it has cancelled them.
  */
 async function awaitChange<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
   unfinished: readonly string[],
 ): Promise<boolean> {
-  const { id, call, clock, holdsTimeout, reach } = parts
-  const dueAt = Math.min(deadline, await watch(parts, unfinished))
+  const { scope, call } = parent
+  const { clock, job, telemetry } = scope
+  const dueAt = Math.min(deadline, await watch(scope, unfinished))
   let isDue = false
   while (!isDue && !isAborted(call)) {
     isDue = await call.waitFor({ dueAt, polls: true, onAbort: 'poll' })
-    if (!isDue && !isAborted(call) && (await mayHaveEnded(parts, unfinished))) return false
+    if (!isDue && !isAborted(call) && (await mayHaveEnded(scope, unfinished))) return false
   }
   if (!isAborted(call)) {
     if (dueAt !== deadline) return false
-    if (await reach(holdsTimeout(id, deadline))) {
+    if (await job.holdsTimeout(deadline)) {
       await call.waitFor({ dueAt: clock.now() + checkMs.missed, onAbort: 'poll' })
       return false
     }
-    parts.telemetry.timedOut(name)
+    telemetry.timedOut(name)
   }
-  await parts.cancelChildren(name, { waits: isAborted(call) })
+  await job.cancelChildren(name, { waits: isAborted(call) })
   return true
 }
 
@@ -286,23 +295,26 @@ async function awaitChange<TTransaction>(
  * of the step no longer applies.
  */
 async function awaitCleanup<TTransaction>(
-  parts: Parts<TTransaction>,
+  parent: Parent<TTransaction>,
   unfinished: readonly string[],
 ): Promise<void> {
-  const dueAt = await watch(parts, unfinished)
-  while (!(await parts.call.waitFor({ dueAt, polls: true, onAbort: 'ignore' })))
-    if (await mayHaveEnded(parts, unfinished)) return
+  const dueAt = await watch(parent.scope, unfinished)
+  while (!(await parent.call.waitFor({ dueAt, polls: true, onAbort: 'ignore' })))
+    if (await mayHaveEnded(parent.scope, unfinished)) return
 }
 
 /**
  * Asks the store to wake the parent when one of these children ends. Returns the time at which the parent has
  * to check the children itself.
  */
-async function watch<TTransaction>(parts: Parts<TTransaction>, children: readonly string[]): Promise<number> {
-  const { id, workflows, clock, reach } = parts
-  const areWatched = await reach(workflows.watchChildren(id, children))
+async function watch<TTransaction>(
+  scope: RunScope<TTransaction>,
+  children: readonly string[],
+): Promise<number> {
+  const { job, clock } = scope
+  const areWatched = await job.watchChildren(children)
   // A quick child can end before it is watched.
-  if (!areWatched && (await mayHaveEnded(parts, children))) return clock.now()
+  if (!areWatched && (await mayHaveEnded(scope, children))) return clock.now()
   return clock.now() + (areWatched ? checkMs.watched : checkMs.missed)
 }
 
@@ -311,10 +323,10 @@ async function watch<TTransaction>(parts: Parts<TTransaction>, children: readonl
  * the last child tends to end last.
  */
 async function mayHaveEnded<TTransaction>(
-  { jobs, reach }: Parts<TTransaction>,
-  children: readonly string[],
+  { children, obstacles }: RunScope<TTransaction>,
+  ids: readonly string[],
 ): Promise<boolean> {
-  const [last] = (await reach(jobs.read(children.slice(-1)))).values()
+  const [last] = (await obstacles.reach(children.read(ids.slice(-1)))).values()
   return last === undefined || !keepsWorkflowWaiting(last)
 }
 
@@ -324,7 +336,7 @@ async function mayHaveEnded<TTransaction>(
  * ended.
  */
 async function readEnds<TTransaction>(
-  { jobs, cipher, log, workflows }: Parts<TTransaction>,
+  { children: jobs, log, job }: RunScope<TTransaction>,
   contract: MessageContract<unknown>,
   { name, hasFailures, children = [] }: StepRecord,
   ends: ChildEnds['ends'],
@@ -338,7 +350,7 @@ async function readEnds<TTransaction>(
   while (open.length > 0) {
     const some = open.splice(0, childrenPerRead)
     const ids = some.map(([, id]) => id)
-    const { bytes, endedAt } = await workflows.measureChildren(ids)
+    const { bytes, endedAt } = await job.measureChildren(ids)
     happenedAt = Math.max(happenedAt, endedAt)
     // Checks the size limit before the results are loaded into memory. The limit applies to the decrypted
     // results, whereas `bytes` is their stored size. Encryption at most doubles the size of a large result, so
@@ -357,7 +369,7 @@ async function readEnds<TTransaction>(
         const errorIdentity = record.failure?.errorIdentity
         ends[index] = { ...(await jobs.statusOf(contract, record)), ...(errorIdentity && { errorIdentity }) }
       } else {
-        const text = await cipher.decryptText('result', record.result, 'brief')
+        const text = await job.decryptResult(record.result)
         const [former, version] = [ends[index], record.resultVersion]
         // Replace the child's entry in `ends` only if its result has changed. The old entry may hold the validated
         // result in its field `accepted`. A new entry would lose that field, and defaults that the `result` schema
@@ -378,7 +390,7 @@ async function readEnds<TTransaction>(
 
 /** Decodes the outcomes of a step's children, all of which have ended. */
 async function outcomesOf<TTransaction>(
-  { needsVersion, run }: Parts<TTransaction>,
+  { obstacles, run }: RunScope<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
   ends: ChildEnds['ends'],
@@ -388,7 +400,7 @@ async function outcomesOf<TTransaction>(
     const end = ends[index]
     if (hasResult(end)) {
       const { version = contract.version } = end
-      if (version > contract.version) throw needsVersion(contract.name, version)
+      if (version > contract.version) throw obstacles.needsVersion(contract.name, version)
       try {
         outcomes.push({ id, state: 'succeeded', result: await resultOf(contract, end) })
       } catch (error) {

@@ -1,7 +1,8 @@
 /* Records for operators at which step a workflow is running, waiting or has failed. */
 import { errorFields, type CurrentStep, type Timer } from '@litebus/core/adapter'
 import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
-import type { RunParts, StepRules } from './step-rules.ts'
+import type { RunScope } from '../scope/run-scope.ts'
+import type { StepRules } from './step-rules.ts'
 
 /**
  * The interval at which a run writes its running steps to the store. It does so only if another one has started last, or if one
@@ -16,16 +17,16 @@ const maxRunning = 100
  * `outcome` unchanged.
  */
 export async function recordingCurrentStep<TTransaction>(
-  { run, log, limits, clock, warn, setCurrent }: RunParts<TTransaction>,
+  { run, log, limits, clock, job, obstacles }: RunScope<TTransaction>,
   rules: StepRules<TTransaction>,
   outcome: Promise<unknown>,
 ): Promise<unknown> {
   let writing = Promise.resolve()
   const write = (step: CurrentStep | undefined): Promise<void> =>
     (writing = writing
-      .then(() => setCurrent(step))
+      .then(() => job.setCurrent(step))
       .catch((error: unknown) => {
-        warn('the current step of a workflow could not be recorded', errorFields(error))
+        obstacles.warn('the current step of a workflow could not be recorded', errorFields(error))
       }))
   const watch = (recorded?: CurrentStep): Timer =>
     clock.schedule(checkMs, () => {
@@ -67,7 +68,7 @@ function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>
  */
 function lastWait<TTransaction>(
   names: readonly string[],
-  { log, limits }: Pick<RunParts<TTransaction>, 'log' | 'limits'>,
+  { log, limits }: Pick<RunScope<TTransaction>, 'log' | 'limits'>,
 ): CurrentStep | undefined {
   const limited = names.find((name) => limits.waitingSince(name) !== undefined)
   const [step] = names

@@ -11,7 +11,7 @@ import { callShape, checkOptions, checkTimeout } from './arguments.ts'
 import { isAborted, type Call, type StepOutcome } from '../engine/call.ts'
 import type { Named } from './methods.ts'
 import { invalidStep } from '../engine/run-end.ts'
-import type { RunParts } from './step-rules.ts'
+import type { RunScope } from '../scope/run-scope.ts'
 import type { StoredSignal } from './send-signal.ts'
 import type { NewStep } from '../log/step-log.ts'
 import type { Received, ReceiveOptions } from '../definition/workflow-types.ts'
@@ -39,7 +39,7 @@ type Choices = readonly (readonly [key: string | undefined, contract: MessageCon
 
 /** Creates the method `receive` for one run. */
 export function receiveMethod<TTransaction>(
-  parts: RunParts<TTransaction>,
+  scope: RunScope<TTransaction>,
   named: Named,
 ): (name: string, signals: unknown, options: unknown) => Promise<Received<unknown>> {
   /** The latest `receive` call for each signal name. */
@@ -53,7 +53,7 @@ export function receiveMethod<TTransaction>(
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {
     const other = waits.get(signal)
-    return other === undefined || other === call || parts.run.outcomes.hasDelivered(other.name)
+    return other === undefined || other === call || scope.run.outcomes.hasDelivered(other.name)
       ? undefined
       : other
   }
@@ -76,29 +76,30 @@ export function receiveMethod<TTransaction>(
             )
           waits.set(signal, call)
         }
-        const stored = parts.log.find(step.name)
+        const stored = scope.log.find(step.name)
         if (stored?.endedAt !== undefined)
-          return { position: stored.position, value: await decode(parts, choices, stored.value) }
+          return { position: stored.position, value: await decode(scope, choices, stored.value) }
         const mayWait = dueAt > step.startedAt
-        if (mayWait && stored === undefined && parts.keyRule === 'unchosen') throw parts.holdUnchosenWait()
+        if (mayWait && stored === undefined && scope.job.keyRule === 'unchosen')
+          throw scope.obstacles.holdUnchosenWait()
         const wait = { ...step, signals, dueAt: step.dueAt ?? dueAt }
         // The job has kept its key throughout this wait, as it does until its workflow has `onWait`. So the reply may be
         // waiting behind it. The deadline is extended only once.
         if (
-          parts.keyRule === 'releaseKey' &&
+          scope.job.keyRule === 'releaseKey' &&
           mayWait &&
           stored?.dueAt === dueAt &&
-          dueAt <= parts.clock.now()
+          dueAt <= scope.clock.now()
         ) {
-          wait.dueAt = parts.clock.now() + blockedReplyMs
-          await parts.log.save(wait)
+          wait.dueAt = scope.clock.now() + blockedReplyMs
+          await scope.log.save(wait)
         }
         if (taking !== undefined) await taking
-        const signal = await awaitSignal(parts, wait, call, last)
-        const outcome = await endWait(parts, choices, wait, signal)
+        const signal = await awaitSignal(scope, wait, call, last)
+        const outcome = await endWait(scope, choices, wait, signal)
         // With `timeoutMs: 0`, the call only checks for a signal, so finding none is not counted as a
         // timeout.
-        if (signal === undefined && wait.dueAt > step.startedAt) parts.telemetry.timedOut(step.name)
+        if (signal === undefined && wait.dueAt > step.startedAt) scope.telemetry.timedOut(step.name)
         return outcome
       },
       options,
@@ -109,12 +110,12 @@ export function receiveMethod<TTransaction>(
         if ((Object(options) as ReceiveOptions).last !== true) return undefined
         const choices = choicesOf(name, given)
         const signals = choices.map(([, contract]) => contract.name)
-        while (!(await parts.closeSignals(call.name, signals)))
-          await call.waitFor({ dueAt: parts.clock.now() + senderWaitMs, onAbort: 'ignore' })
+        while (!(await scope.job.closeSignals(call.name, signals)))
+          await call.waitFor({ dueAt: scope.clock.now() + senderWaitMs, onAbort: 'ignore' })
         if (signals.some((signal) => otherWait(signal, call) !== undefined)) return undefined
-        const taken = readSignal(parts, signals).then(
-          (signal) => signal && endWait(parts, choices, { ...step, signals }, signal),
-        )
+        const taken = scope.job
+          .readSignal(signals)
+          .then((signal) => signal && endWait(scope, choices, { ...step, signals }, signal))
         taking = taken.catch(() => undefined)
         return taken
       },
@@ -123,29 +124,20 @@ export function receiveMethod<TTransaction>(
 
 /** Stores the outcome of a `receive`: the signal, or the timeout if `signal` is undefined. */
 async function endWait<TTransaction>(
-  parts: RunParts<TTransaction>,
+  scope: RunScope<TTransaction>,
   choices: Choices,
   step: NewStep,
   signal: SignalRecord | undefined,
 ): Promise<StepOutcome<Received<unknown>>> {
   const text = signal && (await withAccepted(choices, signal.value))
-  const { position, value } = await parts.log.save({
+  const { position, value } = await scope.log.save({
     ...step,
-    endedAt: parts.clock.now(),
+    endedAt: scope.clock.now(),
     ...(signal && { received: signal.position, value: text }),
   })
   if (signal !== undefined)
-    parts.telemetry.received(step.name, (JSON.parse(signal.value) as StoredSignal).trace)
-  return { position, value: await decode(parts, choices, value) }
-}
-
-/** Reads and decrypts the oldest signal with one of these names that no call has received. */
-async function readSignal<TTransaction>(
-  { id, cipher, workflows, reach }: RunParts<TTransaction>,
-  names: readonly string[],
-): Promise<SignalRecord | undefined> {
-  const [signal] = await reach(workflows.readSignals(id, { names, limit: 1 }))
-  return signal && { ...signal, value: await reach(cipher.decryptText('step', signal.value, 'brief')) }
+    scope.telemetry.received(step.name, (JSON.parse(signal.value) as StoredSignal).trace)
+  return { position, value: await decode(scope, choices, value) }
 }
 
 function choicesOf(step: string, given: unknown): Choices {
@@ -160,14 +152,13 @@ function choicesOf(step: string, given: unknown): Choices {
 
 /** Waits for the oldest signal that no other call has received. Returns undefined at the timeout. */
 async function awaitSignal<TTransaction>(
-  parts: RunParts<TTransaction>,
+  scope: RunScope<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
   { waitFor }: Call,
   isLast: boolean,
 ): Promise<SignalRecord | undefined> {
-  const { id, log, clock, workflows, holdsTimeout, reach, checkCancellation, closeSignals, recordSender } =
-    parts
-  const read = (): Promise<SignalRecord | undefined> => readSignal(parts, step.signals)
+  const { log, clock, job } = scope
+  const read = (): Promise<SignalRecord | undefined> => job.readSignal(step.signals)
   /**
    * Returns true if an uncommitted transaction is sending a signal to this job.
    *
@@ -176,10 +167,8 @@ async function awaitSignal<TTransaction>(
    * would never be read.
    */
   const awaitsSender = async (): Promise<boolean> => {
-    const isOpen = isLast
-      ? !(await closeSignals(step.name, step.signals))
-      : await reach(workflows.hasSender(id))
-    recordSender(id, isOpen)
+    const isOpen = isLast ? !(await job.closeSignals(step.name, step.signals)) : await job.hasSender()
+    job.recordSender(isOpen)
     return isOpen
   }
   let signal = await read()
@@ -190,14 +179,19 @@ async function awaitSignal<TTransaction>(
   for (let { dueAt } = step; signal === undefined;) {
     const isDue = await waitFor({ dueAt, polls: true })
     // Release 1.7 began such waits. A timeout would be wrong if the reply is waiting behind the job.
-    if (isDue && parts.keyRule === 'unchosen' && step.dueAt > step.startedAt && (await read()) === undefined)
-      throw parts.holdUnchosenWait()
-    const isOver = isDue && !(await reach(holdsTimeout(id, step.dueAt))) && !(await awaitsSender())
+    if (
+      isDue &&
+      scope.job.keyRule === 'unchosen' &&
+      step.dueAt > step.startedAt &&
+      (await read()) === undefined
+    )
+      throw scope.obstacles.holdUnchosenWait()
+    const isOver = isDue && !(await job.holdsTimeout(step.dueAt)) && !(await awaitsSender())
     signal = await read()
     if (isOver && signal === undefined) return undefined
     if (isDue) dueAt = clock.now() + senderWaitMs
   }
-  await checkCancellation()
+  await job.checkCancellation()
   await waitFor({ dueAt: 0, happenedAt: signal.sentAt })
   while (isLast && (await awaitsSender()))
     await waitFor({ dueAt: clock.now() + senderWaitMs, happenedAt: signal.sentAt })
@@ -230,7 +224,7 @@ async function withAccepted(choices: Choices, text: string): Promise<string> {
 }
 
 async function decode<TTransaction>(
-  { needsVersion }: RunParts<TTransaction>,
+  { obstacles }: RunScope<TTransaction>,
   choices: Choices,
   value: string | undefined,
 ): Promise<Received<unknown>> {
@@ -238,7 +232,7 @@ async function decode<TTransaction>(
   const signal = JSON.parse(value) as ReceivedSignal
   const { name, version } = signal
   const [key, contract] = choices.find(([, one]) => one.name === name) ?? []
-  if (contract === undefined || version > contract.version) throw needsVersion(name, version)
+  if (contract === undefined || version > contract.version) throw obstacles.needsVersion(name, version)
   const { accepted } = signal
   const payload = await decodeAnew(contract, signal).then(
     (message) => withGenerated(message, accepted ?? {}),

@@ -30,7 +30,7 @@ import { isInAnyStore, missingTenant, withoutEmptyTenant } from '../../../send/m
 import type { Outgoing } from '../../../send/outgoing.ts'
 import type { Send } from '../../../send/send.ts'
 import { valueLimits } from '../../job-values.ts'
-import type { ChildJobs } from './step-rules.ts'
+import type { ChildJobs } from '../scope/leased-job.ts'
 import { isFromPlainStep } from '../../../send/plain-step.ts'
 
 const maxSignals = 1000

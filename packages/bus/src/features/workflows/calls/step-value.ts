@@ -1,9 +1,10 @@
 /* Writes and reads the value of a step. Its notes have a field of their own, so that release 2.0 reads the value as before. */
+import type { LogFields } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { createStandIn, NoteError, reviveValue } from '@litebus/core/internal'
 import { encodeJobValue, skipFault } from '../../job-values.ts'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts } from './step-rules.ts'
+import type { RunScope } from '../scope/run-scope.ts'
 import type { StepOutcome } from '../engine/call.ts'
 
 /** Text that may have been a `Date`. A value with such a text always gets notes, which tells it from one of release 2.0. */
@@ -15,18 +16,21 @@ const storedTime = /"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"/u
  * @throws a {@link RunEnd} if the value is too large and `canRollBack` is true. Otherwise, such a value is read as a stand-in.
  */
 export function encodeStepValue<TTransaction>(
-  { log, maxValueBytes, warn }: RunParts<TTransaction>,
+  { log, obstacles }: RunScope<TTransaction>,
   name: string,
   value: unknown,
   canRollBack: boolean,
 ): Pick<StepRecord, 'value' | 'valueTypes'> {
-  const room = log.roomFor(name)
+  const [room, { maxValueBytes }] = [log.roomFor(name), log]
   const { text, notes, bytes, skipped } = encodeJobValue(value, Math.min(maxValueBytes, room))
   if (skipped !== undefined) {
     const found = room < maxValueBytes ? `${skipped}, which is the room left in all steps` : skipped
     const reason = skipFault(`a value of the step "${name}"`, found)
     if (canRollBack) throw RunEnd.rejected('STEP_VALUE_INVALID', `${reason}. Its transaction was rolled back`)
-    warn('a step has finished, and its value was not stored: reading it fails', { step: name, reason })
+    obstacles.warn('a step has finished, and its value was not stored: reading it fails', {
+      step: name,
+      reason,
+    })
   }
   log.reserve(name, bytes)
   const isNoted = notes !== undefined || storedTime.test(text)
@@ -36,7 +40,7 @@ export function encodeStepValue<TTransaction>(
 /** The outcome of a finished step. */
 export function outcomeOf(
   { name, position, value = '', valueTypes }: StepRecord,
-  warn: RunParts<never>['warnOnce'],
+  warn: (text: string, fields: LogFields) => void,
 ): StepOutcome<unknown> {
   if (value === '') return { position, value: undefined }
   if (valueTypes === undefined && storedTime.test(value))

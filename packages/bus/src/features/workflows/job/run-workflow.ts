@@ -9,7 +9,6 @@ import {
   type HandlerContext,
   type HandlerResult,
   type MessageBusContext,
-  type MessageSender,
 } from '@litebus/core'
 import { errorType, defaultGroup, executionOf, onCancelRemedy, withGenerated } from '@litebus/core/internal'
 import { cipherOf, workflowTerms } from '@litebus/processing/internal'
@@ -19,31 +18,39 @@ import { encodeProgress, refuseOutput } from '../../job-values.ts'
 import { cancellationRuleOf, createCancellations, unchosenCancellationCode } from '../scope/cancellations.ts'
 import { createChangeReports, type ChangeReports } from '../scope/change-reports.ts'
 import { namedCalls, runFunction } from '../calls/methods.ts'
-import { createObstacles } from '../scope/obstacles.ts'
+import { ObstacleMemory, Obstacles } from '../scope/obstacles.ts'
 import { pathAfterRun } from '../log/expected-steps.ts'
 import { openJob, type Job } from '../log/open-job.ts'
 import { watchOutsideSteps } from '../scope/outside-steps.ts'
 import { receiveMethod } from '../calls/receive.ts'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts, StepRules, Steps } from '../calls/step-rules.ts'
-import type { GroupLimits } from '../../step-limiter.ts'
+import { RunScope } from '../scope/run-scope.ts'
+import type { StepRules } from '../calls/step-rules.ts'
+import type { WorkflowCall } from '../definition/with-steps.ts'
 import { workflowRules } from './workflow-rules.ts'
-import { createPartsOf, endAsCancelled, type Leased } from '../scope/run-scope.ts'
+import { endAsCancelled, type Leased, type OtherFeatures } from '../scope/leased-job.ts'
+import { createStepTelemetry } from '../scope/step-telemetry.ts'
+
+/** Runs the workflows of one bus. */
+export interface Steps<TTransaction> {
+  /**
+   * Calls a handler's function once. Steps that earlier runs have stored for the message return their stored
+   * outcomes. `context` may be a copy that a wrapper of the handler has made.
+   */
+  readonly runWorkflow: (context: HandlerContext, workflow: WorkflowCall<TTransaction>) => Promise<unknown>
+}
 
 /**
- * Creates the runner of workflows for one bus. `methodsOf` creates the send methods of a context. Call
- * `checkCancellations` after this process has cancelled a job, so that a run of that job notices at once.
- * `findings` describes the changed workflows that the runs have met. Only a dry run passes its own `rulesOf`.
+ * Creates the runner of workflows for one bus. Call `checkCancellations` after this process has cancelled a job, so that a run of
+ * that job notices at once. `findings` describes the changed workflows that the runs have met. Only a dry run passes its own `rulesOf`.
  */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
-  shared: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'holdsSleeps' | 'recordSender'> & {
-    readonly groupLimits: GroupLimits
+  features: OtherFeatures<TTransaction> & {
     /** A dry run has none, since it must not write. */
     readonly applyEvents?: (context: HandlerContext) => Promise<HandlerResult> | undefined
   },
-  methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
-  rulesOf: (parts: RunParts<TTransaction>) => StepRules<TTransaction> = workflowRules,
+  rulesOf: (scope: RunScope<TTransaction>) => StepRules<TTransaction> = workflowRules,
 ): Steps<TTransaction> &
   Pick<ChangeReports, 'findings'> & { readonly checkCancellations: () => Promise<void> } {
   const { storage, options } = plan
@@ -54,20 +61,21 @@ export function createSteps<TTransaction>(
   if (faults.length > 0) throw new OptionsError('bus', [...new Set(faults)])
   const cipher = cipherOf(options.encryption)
   const changes = createChangeReports(clock)
-  const obstaclesOf = createObstacles(plan)
+  const memory = new ObstacleMemory(options)
   const cancellations = createCancellations(storage.steps.workflows.lifetime, clock)
-  const partsOf = createPartsOf(plan, { ...shared, cipher, changes, cancellations, methodsOf })
+  const telemetryOf = createStepTelemetry(options.telemetry)
+  const bus = { ...features, plan, cipher, changes, cancellations, telemetryOf }
 
   const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (given, workflow) => {
     const leased = leasedOf(given)
-    const { store, lease, context, obstacles, host, attempts } = leased
+    const { store, lease, context, obstacles, worker } = leased
     const { terms } = workflow
-    attempts.setTimed(false)
+    worker.attempts.setTimed(false)
     // This comes first, so that the job is opened with the cancellation and the signals of its events.
-    const applying = shared.applyEvents?.(given)
+    const applying = features.applyEvents?.(given)
     const refusal = applying && (await applying.catch(obstacles.unavailable))
     if (refusal !== undefined) return refusal instanceof RunEnd ? refusal.outcome() : refusal
-    const job = await openJob({ store, cipher, lease, context, workflow: { terms, host } }).catch(
+    const job = await openJob({ store, cipher, lease, context, workflow: { terms, host: worker } }).catch(
       obstacles.unavailable,
     )
     if (job instanceof RunEnd) return job.outcome()
@@ -85,34 +93,34 @@ export function createSteps<TTransaction>(
 
     const handle = (own: object): unknown =>
       workflow.handle(withGenerated(workflow.message, job.accepted), own)
-    const outside = watchOutsideSteps(clock, attempts.timeoutMs, (text) => {
+    const outside = watchOutsideSteps(clock, worker.attempts.timeoutMs, (text) => {
       // A run that the stop has abandoned never ends.
       if (!leased.context.signal.aborted) obstacles.warn(text)
     })
     const calls = job.isRepaired ? new Map<string, string | undefined>() : undefined
-    const parts = partsOf(leased, job, workflow, { outside, calls })
-    const rules = rulesOf(parts)
-    if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
+    const scope = new RunScope(bus, leased, job, workflow, { outside, calls })
+    const rules = rulesOf(scope)
+    if (job.cancelledAt !== undefined) scope.run.cancel(job.cancelledAt)
     // Without a rule, the run ends at its next call, and the next run decides.
     const cancel =
       onCancel === 'throw'
-        ? parts.run.cancel.bind(parts.run)
+        ? scope.run.cancel.bind(scope.run)
         : () => executionOf(leased.context).cancellation?.abort()
     const stopWatching = onCancel === 'stop' ? undefined : cancellations.watch(lease.id, cancel)
     // The store cannot wake a job that is running, as it is while another branch runs a step.
-    const stopListening = parts.jobs.local.listen(lease.id, (hint) => {
-      if (hint === 'signalled') parts.run.poll()
+    const stopListening = scope.children.local.listen(lease.id, (hint) => {
+      if (hint === 'signalled') scope.run.poll()
     })
     const methods = {
-      receive: receiveMethod(parts, namedCalls(parts, rules)),
+      receive: receiveMethod(scope, namedCalls(scope, rules)),
       revision: job.revision,
       // Each replay would repeat the output of the function.
       reportOutput: refuseOutput,
-      ...latestProgress(parts, job),
+      ...latestProgress(scope, job),
     }
-    return runFunction(parts, rules, handle, methods).finally(() => {
+    return runFunction(scope, rules, handle, methods).finally(() => {
       outside.stop()
-      parts.limits.close()
+      scope.limits.close()
       stopWatching?.()
       stopListening()
       return calls && savePath(leased, job, calls)
@@ -139,9 +147,8 @@ export function createSteps<TTransaction>(
       group,
       context,
       halted,
-      host,
-      attempts: host.attempts,
-      obstacles: obstaclesOf(lease.id, context),
+      worker: host as Leased<TTransaction>['worker'],
+      obstacles: new Obstacles(plan, memory, lease.id, context),
     }
   }
 
@@ -177,7 +184,7 @@ function foreignContext(): Error {
  * latest report. Even that can be outdated, since finished steps do not repeat their reports. So a repeated report is
  * written only if the job has no progress, as after a redrive.
  */
-function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>, job: Job): object {
+function latestProgress<TTransaction>({ run, context }: RunScope<TTransaction>, job: Job): object {
   const { writeProgress: write } = executionOf(context)
   if (write === undefined) return {}
   const reportProgress = (progress: unknown): void => {

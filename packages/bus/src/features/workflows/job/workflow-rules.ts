@@ -12,14 +12,15 @@ import { checkTimeout } from '../calls/arguments.ts'
 import { runAttempts } from '../calls/attempts.ts'
 import type { Call, StepOutcome } from '../engine/call.ts'
 import { invalidStep, RunEnd } from '../engine/run-end.ts'
-import type { ChildrenCall, ChildrenPlan, StepRules, RunParts } from '../calls/step-rules.ts'
+import type { RunScope } from '../scope/run-scope.ts'
+import type { ChildrenCall, ChildrenPlan, StepRules } from '../calls/step-rules.ts'
 import { causesOf, failuresOf, stepError, type StoredFailure } from '../definition/step-error.ts'
 import type { NewStep } from '../log/step-log.ts'
 import type { WorkflowChildOptions } from '../definition/workflow-types.ts'
 
 /** Creates the rules for one run. */
-export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): StepRules<TTransaction> {
-  const { id, run, log, workflows, reach } = parts
+export function workflowRules<TTransaction>(scope: RunScope<TTransaction>): StepRules<TTransaction> {
+  const { run, log, job, obstacles } = scope
   /**
    * The function may use a step name again after that step has failed for good, and the new call is stored as
    * `name #2`. `failedCalls` counts the failures per name, and `givenNames` maps each stored name back to the
@@ -39,9 +40,9 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
   let keeping: Promise<void> | undefined
   const fail = (step: NewStep, { position, fields }: StoredFailure): StepOutcome<never> => {
     const given = givenNames.get(step.name) ?? step.name
-    const error = stepError(given, fields, parts.errors, (copy) => {
-      watchLostClasses(copy, parts.errors, (className) => {
-        run.refuse(() => parts.holdUnlistedClass(className))
+    const error = stepError(given, fields, scope.errors, (copy) => {
+      watchLostClasses(copy, scope.errors, (className) => {
+        run.refuse(() => obstacles.holdUnlistedClass(className))
       })
     })
     failedCalls.set(given, (failedCalls.get(given) ?? 0) + 1)
@@ -107,18 +108,17 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
         )
         .filter((name) => !isSibling(call, follows, name))
       for (const name of seen) kept.add(name)
-      if (seen.length > 0)
-        keeping = Promise.resolve(keeping).then(() => reach(workflows.keepFailures(id, seen)))
+      if (seen.length > 0) keeping = Promise.resolve(keeping).then(() => job.keepFailures(seen))
       return keeping
     },
     async runStep(step, given, call) {
-      const end = await runAttempts(parts, step, given, call)
+      const end = await runAttempts(scope, step, given, call)
       return 'failure' in end ? fail(end.step, end.failure) : end
     },
     async abort(step, { isNew }, code) {
       const follows = step.follows === undefined ? undefined : log.latest(step.follows)
       if (isNew && code === abortCodes.byCancellation && follows !== undefined && isCancellation(follows))
-        parts.warnOfLoss(
+        obstacles.warnOfLoss(
           'a cancelled workflow has made a call after it got JOB_CANCELLED, and that call is aborted too: if it cleans up, set mustFinish: true on it',
           { step: step.name },
         )
@@ -126,7 +126,7 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
       // it.
       const value = step.kind === 'children' ? step.value : undefined
       const end = {
-        endedAt: parts.clock.now(),
+        endedAt: scope.clock.now(),
         failureCode: code,
         hasFailures: undefined,
         dueAt: undefined,
@@ -143,16 +143,16 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
       try {
         const result = await running
         const waits = run.cause === 'waiting' ? run.waitingSteps.map((name) => log.latest(name)?.kind) : []
-        if (run.cause === 'succeeded') await afterSuccess(parts)
+        if (run.cause === 'succeeded') await afterSuccess(scope)
         // With `onWait: 'releaseKey'`, a job that waits for a sleep, a signal or children now lets the later messages
         // of its ordering key run. If any step is waiting for a retry, the job keeps its key, even if a sleep is
         // waiting too.
-        else if (waits.length > 0 && !waits.includes('step')) await parts.releaseKey()
+        else if (waits.length > 0 && !waits.includes('step')) await job.releaseKey()
         return result
       } catch (error) {
         const step = failed.get(causesOf(error).find((one) => failed.has(one)))
         if (step === undefined) return await RunEnd.failed(error).outcome()
-        if (isCancellation(step)) return await endAsCancelled(parts, step)
+        if (isCancellation(step)) return await endAsCancelled(scope, step)
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
@@ -163,20 +163,20 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
           ? 'was aborted'
           : `has failed${step.kind === 'step' ? ` at attempt ${String(step.attempts ?? 1)}` : ''}`
         const reason = `${String(error)}; the step "${step.name}" ${end}${dropped}; ${redrive}`
-        keepIdentity(parts.context, error)
+        keepIdentity(scope.context, error)
         return reject({ code: step.failureCode ?? 'STEP_FAILED', reason })
       } finally {
         if (run.droppedStep !== undefined)
-          parts.warnOfLoss(
+          obstacles.warnOfLoss(
             'a workflow has ended while another branch had a step left, which will not run: set mustFinish to true or false on that call, or await its branch',
             { step: run.droppedStep },
           )
         if (run.droppedRetry !== undefined)
-          parts.warnOnce(
+          obstacles.warnOnce(
             'a workflow has ended while a step with mustFinish: false had a retry left, which will not run: if that step has to be retried, remove the option',
-            { messageId: id, step: run.droppedRetry },
+            { messageId: job.id, step: run.droppedRetry },
           )
-        if (knowsOfCancellation()) warnOfLateSteps(parts, earlierCalls)
+        if (knowsOfCancellation()) warnOfLateSteps(scope, earlierCalls)
       }
     },
   }
@@ -191,14 +191,14 @@ export function workflowRules<TTransaction>(parts: RunParts<TTransaction>): Step
  * would otherwise be repeated.
  */
 function warnOfLateSteps<TTransaction>(
-  { run, log, warnOfLoss }: RunParts<TTransaction>,
+  { run, log, obstacles }: RunScope<TTransaction>,
   earlierCalls: ReadonlySet<string>,
 ): void {
   if (run.cause !== 'succeeded' && run.cause !== 'failed') return
   for (const step of run.outcomes.lateValues) {
     const { kind, hasFailures } = log.latest(step) ?? {}
     if (earlierCalls.has(step) && (kind === 'step' || (kind === 'children' && hasFailures !== true)))
-      warnOfLoss(
+      obstacles.warnOfLoss(
         'a step from before a cancellation has succeeded after its workflow had ended, so no cleanup has seen its effect: undo it by hand if necessary, and await the branches with Promise.allSettled before the cleanup',
         { step },
       )
@@ -206,9 +206,9 @@ function warnOfLateSteps<TTransaction>(
 }
 
 /** After the function has succeeded, cancels its unfinished children. */
-async function afterSuccess<TTransaction>({ log, cancelChildren }: RunParts<TTransaction>): Promise<void> {
+async function afterSuccess<TTransaction>({ log, job }: RunScope<TTransaction>): Promise<void> {
   if (log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0)
-    await cancelChildren()
+    await job.cancelChildren()
 }
 
 /**
@@ -216,17 +216,17 @@ async function afterSuccess<TTransaction>({ log, cancelChildren }: RunParts<TTra
  * with only the first error, so a failed cleanup in another branch would otherwise go unnoticed.
  */
 async function endAsCancelled<TTransaction>(
-  parts: RunParts<TTransaction>,
+  scope: RunScope<TTransaction>,
   cancelled: NewStep,
 ): Promise<unknown> {
-  const { log, warnOfLoss } = parts
+  const { log, job, obstacles } = scope
   const { position: cancelledAt = 0 } = log.latest(cancelled.name) ?? {}
   for (const step of log.namesOf((one) => failuresOf(one).some(({ position }) => position > cancelledAt)))
-    warnOfLoss(
+    obstacles.warnOfLoss(
       'a step has failed after a cancellation, but its job ends as cancelled: if it is a cleanup, repeat it by hand, and await the branches with Promise.allSettled',
       { step },
     )
-  return parts.endAsCancelled()
+  return job.endAsCancelled()
 }
 
 /**

@@ -3,11 +3,21 @@
  * sent, in the option `sends`. Messages of other contracts are withheld. This file applies that list to the steps and
  * child jobs of a workflow. `features/reruns/reruns.ts` explains reruns.
  */
-import type { HandlerContext } from '@litebus/core'
+import type { Clock, HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
 import { RunEnd } from '../engine/run-end.ts'
-import type { RunParts } from '../calls/step-rules.ts'
-import type { NewStep } from '../log/step-log.ts'
+import type { NewStep, StepLog } from '../log/step-log.ts'
+import type { LeasedJob } from './leased-job.ts'
+import type { Obstacles } from './obstacles.ts'
+
+/** The part of a `RunScope` that reruns concern. */
+interface Run<TTransaction> {
+  readonly context: HandlerContext
+  readonly clock: Clock
+  readonly log: StepLog<TTransaction>
+  readonly job: LeasedJob<TTransaction>
+  readonly obstacles: Obstacles<TTransaction>
+}
 
 /**
  * Returns the `RerunScope` (the list of contracts that may be sent) that the steps inherit from their message. A
@@ -16,7 +26,7 @@ import type { NewStep } from '../log/step-log.ts'
  * Returns undefined if the message has no scope. Also returns undefined if an operator has since rerun the workflow
  * from a step (`overridesCopy` on the repeated step), because the list of that second rerun applies instead.
  */
-function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
+function inheritedScope<TTransaction>({ context, log }: Run<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
   return repeated?.overridesCopy === true ? undefined : executionOf(context).rerun
 }
@@ -28,15 +38,15 @@ function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>):
  * - If a rerun with `sends` has created the workflow's message, the step inherits that list (see `inheritedScope`).
  * - Otherwise the step may send anything.
  */
-export function limitSends<TTransaction>(
-  parts: RunParts<TTransaction>,
-  name: string,
-  step: HandlerContext,
-): void {
-  const { id, context, log } = parts
+export function limitSends<TTransaction>(run: Run<TTransaction>, name: string, step: HandlerContext): void {
+  const {
+    context,
+    log,
+    job: { id },
+  } = run
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
-  if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
+  if (sends === undefined) executionOf(step).rerun = inheritedScope(run)
   // The rerun `rerunId` repeats this step, so the step needs a scope, which says which sends are allowed and counts
   // the withheld ones. If the workflow's message is a copy made by that rerun, reuse the copy's scope (`ofCopy`). Its
   // counts are stored when the handler ends, whereas those of a new scope would only be logged.
@@ -48,8 +58,8 @@ export function limitSends<TTransaction>(
  * After the work of a step, closes the `RerunScope` that `limitSends` has created for that step, and logs the sends
  * that were withheld.
  */
-export function closeSends(
-  { id, context, warn }: Pick<RunParts<unknown>, 'id' | 'warn'> & { readonly context: HandlerContext },
+export function closeSends<TTransaction>(
+  { context, job, obstacles }: Run<TTransaction>,
   step: HandlerContext,
 ): void {
   const scope = executionOf(step).rerun
@@ -57,8 +67,8 @@ export function closeSends(
   scope.isRunning = false
   for (const { counts } of scope.withheld.values())
     for (const [contract, count] of counts)
-      warn('a repeated step has withheld sends, since its rerun does not name their contract', {
-        messageId: id,
+      obstacles.warn('a repeated step has withheld sends, since its rerun does not name their contract', {
+        messageId: job.id,
         contract,
         count,
       })
@@ -75,14 +85,14 @@ export function closeSends(
  * returns the finished step.
  */
 export function formerChildren<TTransaction>(
-  parts: RunParts<TTransaction>,
+  run: Run<TTransaction>,
   step: NewStep,
   contract: string,
 ): Promise<(ids: readonly string[]) => NewStep> | undefined {
-  const { clock, stepsOf, reach } = parts
-  const scope = inheritedScope(parts)
+  const { clock, job } = run
+  const scope = inheritedScope(run)
   if (scope === undefined || scope.sends.includes(contract)) return undefined
-  return reach(stepsOf(scope.originalId)).then((steps) => (ids) => {
+  return job.stepsOf(scope.originalId).then((steps) => (ids) => {
     const { children: known = [], value = '{}' } =
       steps.find(({ name, kind }) => name === step.name && kind === 'children') ?? {}
     const former = JSON.parse(value) as { readonly contract?: string; readonly ends: readonly unknown[] }

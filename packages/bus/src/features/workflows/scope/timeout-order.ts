@@ -1,7 +1,6 @@
 import type { Clock } from '@litebus/core'
-import type { RunParts } from '../calls/step-rules.ts'
 
-type HoldsTimeout = RunParts<unknown>['holdsTimeout']
+type HoldsTimeout = (dueAt: number) => Promise<boolean>
 
 /** A held call asks again within a second. One that has been silent for this long has ended in another way. */
 const silenceMs = 2000
@@ -13,10 +12,10 @@ const silenceMs = 2000
 export function holdingInOrder(holdsTimeout: HoldsTimeout, clock: Clock): HoldsTimeout {
   /** When each held due time was last asked about. */
   const held = new Map<number, number>()
-  return async (id, dueAt) => {
+  return async (dueAt) => {
     const since = clock.monotonic() - silenceMs
     const isBehind = held.entries().some(([other, askedAt]) => other < dueAt && askedAt > since)
-    const isHeld = isBehind || (await holdsTimeout(id, dueAt))
+    const isHeld = isBehind || (await holdsTimeout(dueAt))
     if (isHeld) held.set(dueAt, clock.monotonic())
     else held.delete(dueAt)
     return isHeld
