@@ -26,8 +26,8 @@ export const releases = {
   fourteenth: '76fd9bb7dab2a14ce6517d65ea9fc9bcfb78f97f',
 } as const
 
-/** Release 2.0. The programs of its manual must keep working, and only its instances may run beside current ones. */
-export const previousRelease: string = releases.thirteenth
+/** Release 3.0. The programs of its manual must keep working, and only its instances may run beside current ones. */
+export const previousRelease: string = releases.fourteenth
 
 /** The releases from `first` on, with their names. A case runs from only one of those before `previousRelease`. */
 export function releasesFrom(

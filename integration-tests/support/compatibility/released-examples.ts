@@ -1,12 +1,11 @@
 import { globSync } from 'node:fs'
-import { cp, readFile, symlink, writeFile } from 'node:fs/promises'
+import { cp, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExampleProject } from '../readmes/example-project.ts'
 import { linkThirdParty } from '../readmes/link-modules.ts'
 import { readExamples, type Example } from '../readmes/read-examples.ts'
 import type { ReleaseCheckout } from './release-checkout.ts'
-import { upgraded } from './upgrade-steps.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -23,17 +22,12 @@ export async function releasedExamples(
   return examples.flat()
 }
 
-/** Copies the release's example applications to `src` of a project, and upgrades them to run on the project's packages. */
+/** Copies the release's example applications to `src` of a project. */
 export async function addExampleApplications(
   project: ExampleProject,
   release: ReleaseCheckout,
-  adapt: (code: string) => string = upgraded,
 ): Promise<void> {
   await cp(join(release.folder, 'examples'), join(project.folder, 'src'), { recursive: true })
-  for (const file of globSync('*/src/**/*.ts', { cwd: join(release.folder, 'examples') })) {
-    const copy = join(project.folder, 'src', file)
-    await writeFile(copy, adapt(await readFile(copy, 'utf8')))
-  }
   const application = join(project.folder, 'src/orders-and-billing')
   const modules = join(root, 'examples/orders-and-billing/node_modules')
   await linkThirdParty(modules, join(application, 'node_modules'))

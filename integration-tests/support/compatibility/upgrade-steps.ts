@@ -1,46 +1,23 @@
-/* The programs of the previous release's manual that the current packages refuse on purpose. UPGRADING.md has each step. */
+/* Adapts the programs of earlier releases, which write stored data, to later packages. UPGRADING.md has each step. */
+import { releases } from './release-checkout.ts'
 
-interface UpgradeStep {
-  /** Whether a program needs the step. */
-  readonly appliesTo: (code: string) => boolean
-  /** Part of the error with which the unchanged program fails. */
-  readonly error: string
-  readonly apply: (code: string) => string
-}
-
-const steps: readonly UpgradeStep[] = [
-  {
-    appliesTo: (code) => code.includes('schedules: [') && !code.includes('missed:'),
-    error: 'expected missed for schedule',
-    apply: (code) => code.replaceAll(/cron: '[^']*'/gu, "$&, missed: 'once'"),
-  },
-  {
-    appliesTo: (code) => /scheduleRecurring\((?!.*missed:).*(?:everyMs|cron):/u.test(code),
-    error: 'expected missed for schedule',
-    apply: (code) => code.replaceAll(/(scheduleRecurring\(.*)(everyMs:|cron:)/gu, "$1missed: 'once', $2"),
-  },
-  {
-    appliesTo: (code) => code.includes('rateLimitOf'),
-    error: 'write limitsOf',
-    apply: (code) => code.replaceAll('rateLimitOf', 'limitsOf'),
-  },
-]
-
-/** The error of an unchanged program, if it needs a step. */
-export function refusalOf(code: string): string | undefined {
-  return steps.find(({ appliesTo }) => appliesTo(code))?.error
-}
-
-/** A program of an earlier release, after the step that lets it run on the previous one. */
-export function forPreviousRelease(code: string): string {
+/** A program after the step that release 2.0 has asked for. */
+export function forRelease2(code: string): string {
   if (code.includes('isolation:')) return code
   return code.replaceAll('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',")
 }
 
 /** A program after all steps that it needs. */
-export function upgraded(code: string): string {
-  return steps.reduce(
-    (result, { appliesTo, apply }) => (appliesTo(result) ? apply(result) : result),
-    forPreviousRelease(code),
+export function upgraded(given: string): string {
+  const code = forRelease2(given).replaceAll('rateLimitOf', 'limitsOf')
+  const lacksMissed = code.includes('schedules: [') && !code.includes('missed:')
+  return (lacksMissed ? code.replaceAll(/cron: '[^']*'/gu, "$&, missed: 'once'") : code).replaceAll(
+    /(scheduleRecurring\((?!.*missed:).*)(everyMs:|cron:)/gu,
+    "$1missed: 'once', $2",
   )
+}
+
+/** A program after the steps that a release needs. */
+export function forRelease(commit: string, code: string): string {
+  return { [releases.thirteenth]: forRelease2, [releases.fourteenth]: upgraded }[commit]?.(code) ?? code
 }

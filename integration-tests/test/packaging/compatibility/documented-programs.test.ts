@@ -8,7 +8,6 @@ import {
   specialPages,
 } from '../../../support/compatibility/previous-manual.ts'
 import { addExampleApplications } from '../../../support/compatibility/released-examples.ts'
-import { refusalOf, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { orderAndBill, orders } from '../../../support/processes/order-and-bill.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import {
@@ -26,17 +25,11 @@ afterAll(async () => {
 })
 await addExampleApplications(project, manual)
 const examples = await examplesWithout(...Object.values(specialPages))
-for (const example of examples) await project.add({ ...example, code: upgraded(example.code) })
+for (const example of examples) await project.add(example)
 
 it.each(examples.filter(({ runnable }) => runnable))('$name prints what its page shows', async (example) => {
   expect(await project.run(example.name)).toBe(example.output ?? '')
 })
-
-for (const { name, code } of examples.filter((one) => one.runnable && refusalOf(one.code) !== undefined))
-  it(`${name} is refused until it is upgraded`, async () => {
-    await project.add({ name: `${name}-unchanged`, code })
-    await expect(project.run(`${name}-unchanged`)).rejects.toThrow(refusalOf(code))
-  })
 
 it.each((await examplesAt(specialPages.mysql)).filter(({ runnable }) => runnable))(
   '$name prints what its page shows on MySQL',
@@ -67,7 +60,7 @@ await describeWithServices('with servers,', ['postgres', 'rabbitmq', 'startPostg
 
   it('the example of a workflow prints what it prints on its own packages', async () => {
     await using released = await createExampleProject(manual.folder)
-    await addExampleApplications(released, manual, (code) => code)
+    await addExampleApplications(released, manual)
     const printed = await released.run('quickstart/src/workflow')
     expect(printed).toContain('succeeded')
     expect(await project.run('quickstart/src/workflow')).toBe(printed)
@@ -79,7 +72,7 @@ await describeWithServices('with servers,', ['postgres', 'rabbitmq', 'startPostg
       run: (name, env) => project.run(name, env),
     }
     const code = await readQuickStart(join(manual.folder, specialPages.components))
-    expect(await runQuickStart(upgraded(code), quickStart, services)).toEqual(['7'])
+    expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
   })
 
   it('each ORM stores an order and its message', async () => {

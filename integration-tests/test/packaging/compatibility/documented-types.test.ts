@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { examplesWithout, manual, specialPages } from '../../../support/compatibility/previous-manual.ts'
 import { addExampleApplications } from '../../../support/compatibility/released-examples.ts'
-import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
 import { prismaClient } from '../../../support/readmes/transaction-examples.ts'
@@ -19,8 +18,7 @@ it('each name in the manual of the previous release is still exported, and its e
     await project.add({ name: `names/${entry}`, code: `export type { ${names.join(', ')} } from '${entry}'` })
   const examples = await examplesWithout(specialPages.mysql, specialPages.nestjs)
   expect(examples.length).toBeGreaterThan(50)
-  for (const example of [...examples, prismaClient])
-    await project.add({ ...example, code: upgraded(example.code) })
+  for (const example of [...examples, prismaClient]) await project.add(example)
   await addExampleApplications(project, manual)
   await expect(project.check()).resolves.toBeUndefined()
 }, 330_000)

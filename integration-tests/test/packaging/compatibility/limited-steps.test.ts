@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
-import { checkOutRelease } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
 import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
@@ -15,12 +14,10 @@ const program = await readFile(
 test.each(['postgres', 'mysql'] as const)(
   'on %s, steps that wait in a held group go on after an upgrade and after a rollback, but not before the end of the hold',
   async (storage) => {
-    await using released = await createExampleProject(
-      (await checkOutRelease(oldestPeers[storage].commit)).folder,
-    )
+    await using released = await createExampleProject((await checkOutRelease(previousRelease)).folder)
     await using current = await createExampleProject()
     const code = program.replaceAll('postgres', storage)
-    await released.add({ name: 'service', code: oldestPeers[storage].adapt(code) })
+    await released.add({ name: 'service', code: upgraded(code) })
     await current.add({ name: 'service', code: upgraded(code) })
 
     for (const [first, second] of [

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
 import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forRelease2, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -17,7 +17,7 @@ test.each(['postgres', 'mysql'] as const)(
     await using released = await createExampleProject((await checkOutRelease(releases.twelfth)).folder)
     await using current = await createExampleProject()
     const code = program.replaceAll('postgres', storage)
-    await released.add({ name: 'service', code: forPreviousRelease(code) })
+    await released.add({ name: 'service', code: forRelease2(code) })
     await current.add({ name: 'service', code: upgraded(code) })
     await using database = await servers[storage].createDatabase()
     const env = { DATABASE_URL: database.url }

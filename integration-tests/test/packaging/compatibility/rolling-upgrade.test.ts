@@ -102,7 +102,7 @@ await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) 
           await numbersOf('select n from effects where service = $1 order by n % 5, at', service),
         ).toEqual(expected)
         expect(await numbersOf(`select version as n from litebus_${service}.migration`)).toEqual(
-          expect.arrayContaining([9, 10]),
+          expect.arrayContaining([10, 11]),
         )
       }
     },

@@ -26,9 +26,8 @@ test('two running releases finish each other’s jobs, absorb each other’s key
   )
   expect(old?.calls.sort()).toEqual(['charge 0', 'charge 2', 'ship 1', 'ship 3'])
   expect(recent?.calls.sort()).toEqual(['charge 1', 'charge 3', 'ship 0', 'ship 2'])
-  // A step's date is text if the previous release has written it, or reads it.
-  const results = ['new', 'old', 'new', 'old'].map((release) => [release, 'string', 5, 7, true])
+  const results = ['new', 'old', 'new', 'old'].map((release) => [release, 'object', 5, 7, true])
   expect([old?.results, recent?.results]).toEqual([results, results])
-  expect(recent?.warnings).toContainEqual(expect.stringContaining('its dates are text'))
+  expect([old?.warnings, recent?.warnings]).toEqual([[], []])
   expect(recent?.bodies).toEqual(old?.bodies)
 }, 150_000)

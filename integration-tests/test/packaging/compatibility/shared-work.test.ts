@@ -3,8 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { createPool } from 'mysql2/promise'
 import pg from 'pg'
-import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
-import { checkOutRelease } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
@@ -36,12 +35,10 @@ test.each(['postgres', 'mysql'] as const)(
     const query = async (text: string) =>
       (pool instanceof pg.Pool ? (await pool.query(text)).rows : (await pool.query(text))[0]) as Effect[]
     await query('create table effects (id serial, instance text, kind text, sender text, n int)')
-    const released = scope.use(
-      await createExampleProject((await checkOutRelease(oldestPeers[storage].commit)).folder),
-    )
+    const released = scope.use(await createExampleProject((await checkOutRelease(previousRelease)).folder))
     const current = scope.use(await createExampleProject())
     const code = program.replaceAll('postgres', storage)
-    await released.add({ name: 'service', code: oldestPeers[storage].adapt(code) })
+    await released.add({ name: 'service', code: upgraded(code) })
     await current.add({ name: 'service', code: upgraded(code) })
     const sending = join(current.folder, 'sending')
     await writeFile(sending, '')

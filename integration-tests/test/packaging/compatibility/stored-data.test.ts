@@ -1,14 +1,13 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
 import {
   checkOutRelease,
   previousRelease,
   releasesFrom,
-  releases,
+  type releases,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -19,7 +18,7 @@ const casesOf = (storage: keyof typeof servers, first: keyof typeof releases) =>
     storage,
     isRollback: false,
   })),
-  { title: 'a rollback to the previous', commit: oldestPeers[storage].commit, storage, isRollback: true },
+  { title: 'a rollback to the previous', commit: previousRelease, storage, isRollback: true },
 ]
 // The fourth release is the first with all of these features, and the tenth is the first with MySQL.
 const cases = [...casesOf('postgres', 'fourth'), ...casesOf('mysql', 'tenth')]
@@ -37,8 +36,7 @@ async function handOver(
   const release = await checkOutRelease(commit)
   await using released = await createExampleProject(release.folder)
   await using current = await createExampleProject()
-  const steps = { [previousRelease]: forPreviousRelease, [releases.fourteenth]: upgraded }
-  await released.add({ name: 'service', code: steps[commit]?.(code) ?? code })
+  await released.add({ name: 'service', code: forRelease(commit, code) })
   await current.add({ name: 'service', code: upgraded(code) })
   const [before, after] = isRollback ? [current, released] : [released, current]
   await using database = await servers[storage].createDatabase()

@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { oldestPeers } from '../../../support/compatibility/oldest-peers.ts'
-import { checkOutRelease } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutRelease, releasesFrom } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -12,15 +11,17 @@ const program = await readFile(
   'utf8',
 )
 
-test.each(['postgres', 'mysql'] as const)(
-  'on %s, the jobs that the previous release has left in each kind of wait continue, and repeat no step',
-  async (storage) => {
-    await using released = await createExampleProject(
-      (await checkOutRelease(oldestPeers[storage].commit)).folder,
-    )
+test.each(
+  releasesFrom('thirteenth').flatMap((release) =>
+    ['postgres', 'mysql'].map((storage) => ({ ...release, storage })),
+  ),
+)(
+  'on $storage, the jobs that the $name release has left in each kind of wait continue, and repeat no step',
+  async ({ commit, storage }) => {
+    await using released = await createExampleProject((await checkOutRelease(commit)).folder)
     await using current = await createExampleProject()
     const code = program.replaceAll('postgres', storage)
-    await released.add({ name: 'service', code: oldestPeers[storage].adapt(code) })
+    await released.add({ name: 'service', code: forRelease(commit, code) })
     await current.add({ name: 'service', code: upgraded(code) })
     await using database = await servers[storage].createDatabase()
     const env = { DATABASE_URL: database.url }

@@ -45,8 +45,6 @@ export function describeInstance<TTransaction>(
         }),
     ),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
-    startsTimers: true,
-    mergesTriggers: true,
     schedules: [],
     holdsTimers: false,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),

@@ -242,9 +242,9 @@ it('upgrades again after the previous release has recorded a restore without row
   expect(await storage.schema.validate()).toEqual(valid)
 })
 
-it('the packages of version 8 refuse the schema, since only the previous release may work beside this one', async () => {
+it('the packages of version 9 refuse the schema, since only the previous release may work beside this one', async () => {
   await using scope = new AsyncDisposableStack()
   const { pool, storage } = await open(scope)
   await storage.schema.migrate()
-  await expect(migrateToRelease(8, { pool })).rejects.toThrow('found the newer 9')
+  await expect(migrateToRelease(9, { pool })).rejects.toThrow('found the newer 10')
 })

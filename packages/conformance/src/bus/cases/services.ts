@@ -54,7 +54,7 @@ export const busServiceCases: readonly BusCase[] = [
       const { instances } = fixture.storage
       const other = (await fixture.another()).instances
       const first = anInstance()
-      const updated = { ...first, startsTimers: true, subscriptions: [{ contract: 'a', group: 'mail' }] }
+      const updated = { ...first, holdsTimers: true, subscriptions: [{ contract: 'a', group: 'mail' }] }
       deepStrictEqual(await instances.announce(first, hourMs), [])
       deepStrictEqual(await instances.announce(updated, hourMs), [])
       deepStrictEqual(await other.announce(anInstance(), hourMs), [updated])

@@ -92,10 +92,6 @@ export interface ServiceInstance {
   readonly ignores?: readonly { readonly group: string; readonly name: string; readonly version: number }[]
   /** For each of its jobs: the current version, then those whose results it upcasts. @defaultValue unknown */
   readonly results?: readonly ContractSelector[]
-  /** Always true. Instances of release 2.0 cancel fired timers only while all workers say so. */
-  readonly startsTimers?: boolean
-  /** Always true. Instances of release 2.0 store triggers without a lock only while all workers say so. */
-  readonly mergesTriggers?: boolean
   /** How its `send` writes to the inbox, so that `litebus send` can write the same rows. @defaultValue unknown */
   readonly localSends?: {
     readonly encrypts: boolean

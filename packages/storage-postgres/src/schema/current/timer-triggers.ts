@@ -51,7 +51,7 @@ end $litebus$`
 
 /**
  * Stores a trigger, and answers like `timer_change`. `p_is_alone`: the transaction has no writes of the application.
- * `p_all_merge` is unused, but release 2.0 passes it.
+ * `p_all_merge` is unused, but release 3.0 passes it.
  */
 function triggerFunction(names: Names): string {
   const { timer, timerCall } = names
