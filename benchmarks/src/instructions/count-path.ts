@@ -39,8 +39,12 @@ const nodeFlags = [
   '--invocation-count-for-maglev=50',
   '--hash-seed=1',
   '--random-seed=1',
-  '--min-semi-space-size=4',
-  '--max-semi-space-size=4',
+  // No window has a garbage collection, since one more or less would change its count by a tenth.
+  '--expose-gc',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--no-incremental-marking',
 ]
 
 /** @throws Error if Valgrind is not installed, or if the path has failed. */
@@ -70,7 +74,7 @@ export async function countPath(assignment: Assignment): Promise<PathCounts> {
   }
 }
 
-/** Takes the median, because V8 optimizes a late function or collects the old generation in some of the windows. */
+/** Takes the fewest instructions, because V8 still optimizes a late function in some of the windows. */
 async function countsOf({ windows, messages, promises }: Tally, dumps: string): Promise<Counts> {
   const instructions = await Promise.all(
     windows.map(async ({ dump }) => {
@@ -79,7 +83,7 @@ async function countsOf({ windows, messages, promises }: Tally, dumps: string): 
     }),
   )
   return {
-    instructions: median(instructions) / messages,
+    instructions: Math.min(...instructions) / messages,
     promises: promises / messages,
     bytes: median(windows.map(({ bytes }) => bytes)) / messages,
     roundTrips: median(windows.map(({ roundTrips }) => roundTrips)) / messages,

@@ -53,7 +53,9 @@ export function createMeter(stub: DriverStub, warmUp: number, hasCallgrind: bool
     yield warmUp
     instrument('on')
     const windows: Window[] = []
-    for (let before = totals(); windows.length < windowCount;) {
+    while (windows.length < windowCount) {
+      globalThis.gc?.({ type: 'minor' })
+      const before = totals()
       yield messages
       const after = totals()
       windows.push({
@@ -61,7 +63,6 @@ export function createMeter(stub: DriverStub, warmUp: number, hasCallgrind: bool
         bytes: after.bytes - before.bytes,
         roundTrips: after.roundTrips - before.roundTrips,
       })
-      before = after
     }
     instrument('off')
     let promises = 0
