@@ -1,5 +1,5 @@
 /* Error texts are decrypted where they leave the storage, so that no list, plan or finding has to know of encryption. */
-import type { DeadLetterReader } from '@litebus/core/adapter'
+import type { DeadLetterReader, Hold } from '@litebus/core/adapter'
 import { keyIdOf } from '@litebus/core/internal'
 import type { Cipher } from '@litebus/processing/internal'
 import type { OperationsStorage } from '../storage.ts'
@@ -31,6 +31,26 @@ interface Replacement {
   readonly readerOf: (reader: DeadLetterReader) => DeadLetterReader
 }
 
+/** `true` if a value of this type can hold an error text. The text of a `Hold` is none, and never quotes a payload. */
+type HoldsError<T> = T extends readonly (infer TItem)[]
+  ? HoldsError<TItem>
+  : T extends { readonly body: unknown } | Hold | Date | ((...values: never[]) => unknown)
+    ? never
+    : T extends object
+      ? { [Name in keyof T]-?: Name extends 'text' ? true : HoldsError<T[Name]> }[keyof T]
+      : never
+
+/** The methods of a port whose results hold error texts. The compiler requires each, so that no new list shows them unchanged. */
+type ErrorReaders<TPort> = {
+  readonly [
+    Name in keyof TPort as TPort[Name] extends (...values: never[]) => Promise<infer TResult>
+      ? true extends HoldsError<TResult>
+        ? Name
+        : never
+      : never
+  ]: true
+}
+
 /** A view of a storage with other error texts. */
 export function replacingErrors<TStorage extends OperationsStorage>(
   storage: TStorage,
@@ -47,8 +67,8 @@ export function replacingErrors<TStorage extends OperationsStorage>(
     )
     return copy
   }
-  const revealing = <T extends object>(target: T, methods: readonly (keyof T)[], more: object = {}): T => {
-    const wrapped = methods.map((name) => [
+  const revealing = <T extends object>(target: T, methods: ErrorReaders<T>, more: object = {}): T => {
+    const wrapped = (Object.keys(methods) as (keyof T)[]).map((name) => [
       name,
       async (...given: unknown[]) =>
         reveal(await (target[name] as (...given: unknown[]) => unknown)(...given)),
@@ -56,16 +76,14 @@ export function replacingErrors<TStorage extends OperationsStorage>(
     return overriding(target, { ...(Object.fromEntries(wrapped) as object), ...more })
   }
   const storeOf = (store: OperationsStorage['outbox']): OperationsStorage['outbox'] =>
-    revealing(store, ['get', 'query'], {
-      deadLetters: readerOf(store.deadLetters),
-    })
-  const { inbox, outbox, operations, timers } = storage
-  const work = revealing(operations.work, ['browse', 'heldKeys', 'front', 'pastFailures'])
+    revealing(store, { get: true, query: true }, { deadLetters: readerOf(store.deadLetters) })
+  const { inbox, outbox, operations, timers }: OperationsStorage = storage
+  const work = revealing(operations.work, { browse: true, heldKeys: true, front: true, pastFailures: true })
   return overriding(storage, {
     inbox: storeOf(inbox),
     outbox: storeOf(outbox),
-    operations: revealing(operations, ['find', 'blockedKeys'], { work }),
-    timers: revealing(timers, ['state']),
+    operations: revealing(operations, { find: true, blockedKeys: true }, { work }),
+    timers: revealing(timers, { state: true }),
   } as Partial<TStorage>)
 }
 
