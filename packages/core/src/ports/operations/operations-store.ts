@@ -109,7 +109,7 @@ export interface OperationsStore {
   readonly families: FamilyStore
   /** The ids of actions. */
   readonly claims: ActionClaims
-  /** Browsing, actions and history. */
+  /** The lists and counts of messages by state or group, the actions on them, and their history. */
   readonly work: WorkStore
   /**
    * Resolves once no failover can undo what the store shows now. It is called before each change of an operator, who would
