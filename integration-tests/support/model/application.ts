@@ -41,7 +41,6 @@ export class Instance implements Host {
       void transport?.close()
       void this.bus.stop()
     })
-    this.process.onHandOver = (id) => environment.journal.handedOver.add(id)
     const transport = environment.connect(service, this.process)
     this.#environment = environment
     this.release = release
@@ -236,7 +235,7 @@ export class Instance implements Host {
       })
   }
 
-  #entry(operation: Send, { label, context, tenantId: inherited, transaction, passesTransaction }: Place) {
+  #entry(operation: Send, { label, context, tenantId: inherited }: Place) {
     const { key, once, tenantId = inherited, priority, delay } = operation
     const { scripts, journal, world } = this.#environment
     if (delay && !journal.dueMs.has(label)) journal.dueMs.set(label, world.clock.monotonic() + delayMs)
@@ -250,7 +249,6 @@ export class Instance implements Host {
     const identity = once === 'messageId' ? { messageId: script.messageId } : { idempotency: { key: label } }
     const options = {
       headers: { label },
-      ...(passesTransaction && { transaction }),
       ...(key && { orderingKey: key }),
       ...(priority && { priority }),
       ...(tenantId && { tenantId }),
@@ -289,18 +287,9 @@ export class Instance implements Host {
     const scope = journal.beginScope(independent ? undefined : outer.scope)
     // In a transactional handler, this is shared code that knows only the bus.
     const context = outer.scope && outer.context && 'transaction' in outer.context ? undefined : outer.context
-    const postgres = isRunByApplication(operation, outer) && !world.isPartitioned ? world.postgres : undefined
     let branches: Promise<void>[] = []
     const work = async (transaction: unknown): Promise<void> => {
-      const passesTransaction = postgres !== undefined
-      const place = {
-        ...outer,
-        scope,
-        transaction,
-        passesTransaction,
-        context,
-        ...(independent && { skipsLocks: true }),
-      }
+      const place = { ...outer, scope, transaction, context, ...(independent && { skipsLocks: true }) }
       await world.writeRow(this.release.service, transaction, scope.start)
       if (!parallel) await this.perform(operations, place)
       else
@@ -312,8 +301,7 @@ export class Instance implements Host {
       scope.workEnd = journal.step()
     }
     try {
-      await (postgres?.transact(this.process, work) ??
-        this.bus.transaction(work, { independent, tenantId: outer.tenantId }))
+      await this.bus.transaction(work, { independent, tenantId: outer.tenantId })
       scope.result = 'resolved'
     } catch (error) {
       if (this.process.isAlive) scope.result = 'rejected'
@@ -328,14 +316,6 @@ export class Instance implements Host {
   report(error: unknown): void {
     if (this.process.isAlive && !isDeadlock(error)) this.#environment.journal.errors.push(String(error))
   }
-}
-
-function isRunByApplication(
-  { byApplication, parallel, transaction }: Extract<Operation, { transaction: unknown }>,
-  { scope, context }: Place,
-): boolean {
-  const isSingleSend = (one: Operation): boolean => 'send' in one && one.batchOf === undefined
-  return byApplication === true && !(parallel ?? scope ?? context) && transaction.every(isSingleSend)
 }
 
 /** Whether a transaction has an independent one inside, whose messages each try would rightly send anew. */

@@ -18,13 +18,4 @@ function* unknownCommits({ lostClaims }: Journal) {
     yield attempt !== 1 && `${id} continued with attempt ${String(attempt)}`
 }
 
-/** A process claims a row of the application's own transaction only if that has committed. */
-function* handOvers({ handOvers: labels, calls }: Journal) {
-  for (const label of labels)
-    yield (
-      calls.every((call) => call.label !== label || call.scope?.result === 'rejected') &&
-      `${label} was handed over without a commit`
-    )
-}
-
-export const claimRules = { claims, unknownCommits, handOvers }
+export const claimRules = { claims, unknownCommits }

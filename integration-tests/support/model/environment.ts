@@ -36,8 +36,6 @@ export interface Place {
   readonly tenantId?: string | undefined
   readonly scope?: Scope | undefined
   readonly transaction?: unknown
-  /** The bus does not know `transaction`, so each send passes it. */
-  readonly passesTransaction?: boolean
   readonly context?: BusContext | undefined
   /** The request has been made before: only its messages with an identity are sent again. */
   readonly isRepeat?: boolean

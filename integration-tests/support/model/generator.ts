@@ -84,13 +84,13 @@ function operation(mix: Mix, depth: number): fc.Arbitrary<Operation> {
     fails: maybe(list(fc.constantFrom('throw', 'retry', 'postpone', 'reject'), 2, 1), 3),
     failsForGood: maybe(fc.constantFrom('reject', 'retry'), 12),
   })
-  const transaction = record<Omit<Extract<Operation, { transaction: unknown }>, 'byApplication'>>({
+  const transaction = record<Extract<Operation, { transaction: unknown }>>({
     transaction: inner,
     parallel: maybe(yes, 3),
     throws: maybe(yes, 3),
     independent: maybe(yes, 5),
     retried: maybe(yes, 5),
-  }).map((one) => (one.transaction.length % 2 === 1 ? { ...one, byApplication: true as const } : one))
+  })
   return weighted<Operation>(
     [8, send],
     [depth < 2 ? mix.contention : 0, record({ sleepMs: fc.constantFrom(100, 3000) })],

@@ -63,11 +63,6 @@ export type Operation =
       readonly independent?: true
       /** Its very first try is rolled back, and the caller repeats it. */
       readonly retried?: true
-      /**
-       * On one PostgreSQL store, the application runs it on a client of its own, provided that it is not within a handler or
-       * another transaction, and consists of single sends.
-       */
-      readonly byApplication?: true
     }
 
 export interface HandlerSpec {

@@ -140,9 +140,6 @@ export class Journal {
   })[] = []
   /** The batches that were leased by primary key. */
   readonly claims: { group: string; startMs: number; labels: readonly string[] }[] = []
-  /** The rows that a process has tried to claim after a commit of the application, and the labels of those that it got. */
-  readonly handedOver = new Set<string>()
-  readonly handOvers: string[] = []
   /** For each row whose claim got no answer, the attempt of its next lease. */
   readonly lostClaims = new Map<string, number | undefined>()
   readonly actions: RowAction[] = []

@@ -111,20 +111,6 @@ export async function postgresWorld(url: string, { held = false } = {}): Promise
     },
     postgres: {
       openBroker: () => postgresBroker({ connection: connectionTo(url), client, wire, clock }),
-      async transact(link, work) {
-        const own = new pg.Client({ ...connectionTo(url), stream: () => wire.socket(link) })
-        try {
-          await own.on('error', () => undefined).connect()
-          await own.query('begin')
-          await work(own).catch(async (error: unknown) => {
-            await own.query('rollback')
-            throw error
-          })
-          await own.query('commit')
-        } finally {
-          await own.end()
-        }
-      },
       enqueue: (transaction, schema, values) =>
         query(
           transaction,

@@ -21,7 +21,6 @@ const lateOutcomeMs = 9000
 /** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {
   jitterMs = 0
-  onHandOver: ((messageId: string) => void) | undefined
   onLostClaim: ((messageId: string) => void) | undefined
   /** How long the calls of a storage method take to arrive. */
   readonly lagMs = new Map<string, number>()

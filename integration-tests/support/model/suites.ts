@@ -25,7 +25,6 @@ const needPostgres: readonly RuleName[] = [
   'restores',
   'claims',
   'unknownCommits',
-  'handOvers',
 ]
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 

@@ -8,10 +8,6 @@ const encoding = 'buffer' as BufferEncoding
 const readyForQuery = Buffer.from('Z\0\0\0\x05')
 const claimedId = /"rows" : \[\["\d+", "1", null, "(.{36})"/u
 
-/** The text of a claim that is a statement of its own, and its last value if that is a list of ids. */
-const claimAlone = /\0select null, "\w+"\."\w+box_claim"/u
-const listOfIds = /\{("[\da-f-]{36}"[^}]*)\}/u
-
 /** How a process reaches its database. */
 export interface Link {
   /** One write in four is delayed by up to this time. */
@@ -19,8 +15,6 @@ export interface Link {
   readonly crashed: AbortSignal
   /** Set to lose the next answer with a claimed row. It gets the id of that row. */
   onLostClaim?: ((messageId: string) => void) | undefined
-  /** Gets the id of each row that the process tries to claim after a commit of the application. */
-  readonly onHandOver?: ((messageId: string) => void) | undefined
 }
 
 /** What the wire has to know about the bytes of one connection. */
@@ -85,8 +79,6 @@ export class Wire {
       else write(protocol.sending(bytes), encoding, done)
     }
     socket._write = (bytes: Buffer, _, done) => {
-      const ids = claimAlone.test(String(bytes)) ? listOfIds.exec(String(bytes))?.[1] : undefined
-      for (const id of JSON.parse(`[${ids ?? ''}]`) as string[]) link?.onHandOver?.(id)
       if (link?.jitterMs && this.#random() < 0.25) {
         rest()
         this.delayed += 1

@@ -29,8 +29,6 @@ export interface World extends AsyncDisposable {
     openBroker(): Broker
     /** Nothing of the service may run during the restore. */
     backUp(service: string): Promise<{ restore(): Promise<void> }>
-    /** Runs work in a transaction on a connection of the application. */
-    transact(link: Link, work: (transaction: unknown) => Promise<void>): Promise<void>
     enqueue(transaction: unknown, service: string, values: readonly unknown[]): Promise<unknown>
     countLocks(transaction: unknown): Promise<number>
     /** The lost wake-ups that the repair pass has found. */

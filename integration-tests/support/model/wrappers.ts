@@ -30,10 +30,6 @@ export function recordLeases(
       attempt,
     } of batch.envelopes)
       if (journal.lostClaims.has(id)) journal.lostClaims.set(id, journal.lostClaims.get(id) ?? attempt)
-    if (request.claim)
-      journal.handOvers.push(
-        ...labels.filter((_, at) => journal.handedOver.has(String(batch.envelopes[at]?.lease.id))),
-      )
     if (labels.length > 0 && request.claim)
       journal.claims.push({ group: request.group ?? 'default', startMs: span.startMs, labels })
     if (labels.length > 0)

@@ -1,4 +1,4 @@
-import type { Command, Operation } from '../history.ts'
+import type { Command } from '../history.ts'
 import { job, jobThat, keyed, mail, on, request, scenario, times, transaction, wait } from './scenario.ts'
 
 /** Only a processor that has been idle claims rows. */
@@ -9,8 +9,6 @@ const warmUp = [request(job), rest]
 const twoInstances = { ...mail('transactional'), instances: 2 }
 const slow = { ...keyed, busyMs: 8000 }
 const second = (command: Command): Command => ({ ...command, on: 1 })
-const ownTransaction = (...operations: Operation[]) =>
-  ({ ...transaction(...operations), byApplication: true }) as const
 
 export const keysOfClaims = scenario(
   'a new row waits for the run, the retry and the dead letter of its key',
@@ -67,33 +65,10 @@ export const claims = [
       rest,
     ]).flat(),
   ),
-  scenario(
-    "the application's commits are handed over in the order of their keys, beside the previous release",
-    ['handOvers', 'order', 'effects', 'transactions'],
-    mail('transactional'),
-    [
-      ...warmUp,
-      ...apart(request(ownTransaction(keyed)), request({ ...ownTransaction(job), throws: true })),
-      { on, previousPackages: true },
-      ...apart(request(ownTransaction(slow)), second(request(ownTransaction(keyed))), wait(9000)),
-      ...apart(second(request(slow)), request(ownTransaction(keyed, job, keyed)), wait(9000)),
-      ...apart(request(ownTransaction(slow)), request(ownTransaction(keyed)), { on, restart: true }),
-      ...apart(...warmUp, request(ownTransaction(slow)), { on, crashAfterCalls: 0 }, wait(90_000)),
-    ],
-  ),
-  scenario(
-    'a hand-over without an answer costs no attempt',
-    ['unknownCommits', 'effects'],
-    mail('transactional'),
-    [
-      ...warmUp,
-      ...times(3, [rest, { on, loseClaim: true } as const, request(ownTransaction(keyed)), rest]).flat(),
-    ],
-  ),
   scenario('a paused group claims nothing', ['claims', 'effects'], twoInstances, [
     ...apart(request(job), request(keyed), { on, togglePause: 'mail' }),
     wait(25_000),
-    ...apart(request(job), request(transaction(keyed)), request(ownTransaction(job))),
+    ...apart(request(job), request(transaction(keyed))),
   ]),
   scenario(
     'the previous release works beside claims',

@@ -8,7 +8,6 @@ import amqp from 'amqplib'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until } from '../../../support/services/index.ts'
-import { HandOvers } from '../../../support/storages/hand-overs.ts'
 import { withPublishes } from '../../../support/transports/altered-transport.ts'
 
 const placed = defineContract<{ key: number; n: number }>({ name: 'placed', version: 1, stream: 'orders' })
@@ -58,13 +57,12 @@ await describeWithServices(
             handlers: [bill],
           }),
         )
-        const handOvers = new HandOvers()
         const senders = [0, 1].map(() =>
           scope.use(
             createBus({
               ...common(),
               service: 'shop',
-              storage: handOvers.watch(postgresStorage({ connection: url, listen: node.url, logger })),
+              storage: postgresStorage({ connection: url, listen: node.url, logger }),
               publishes: [placed],
               relay: { leaseMs: 5000 },
             }),
@@ -84,7 +82,6 @@ await describeWithServices(
           try {
             await client.query('begin')
             await order(client)
-            await handOvers.note(client)
             await client.query('commit')
             client.release()
           } catch (error) {
@@ -92,21 +89,6 @@ await describeWithServices(
             throw error
           }
         }
-        let lone = 0
-        /** Commits events of a further key, until a relay has got one of them from its own process. */
-        const handOver = (): Promise<unknown> => {
-          const before = handOvers.ids.size
-          return until(
-            async () => {
-              if (handOvers.ids.size > before) return true
-              await place(keys.length + 1, (lone += 1)).catch(() => undefined)
-              return false
-            },
-            { ...patiently, intervalMs: 300 },
-          )
-        }
-        await handOver()
-
         let [committed, isOpen] = [0, true]
         const load = Promise.all(
           keys.map(async (key) => {
@@ -133,7 +115,6 @@ await describeWithServices(
           await node.start()
         }
         await endLoad()
-        await handOver()
 
         const isEmpty = async (pool: pg.Pool, table: string) =>
           (await pool.query(`select from ${table}`)).rowCount === 0

@@ -117,12 +117,8 @@ it('claims what the bus commits, without a notification', async () => {
   }
 })
 
-it("claims the row that another process's commit names, and names only one row of a transaction", async () => {
-  const { sendUntilClaimed } = await startInstance()
-  const handlers = [defineTransactionalHandler({ contract: job, handle: () => undefined })]
-  const bus = scope.use(
-    createBus({ storage: postgresStorage({ connection: url, logger }), handlers, logger }),
-  )
+it("claims the row that the application's commit names, and names only one row of a transaction", async () => {
+  const { bus, sendUntilClaimed } = await startInstance()
   const commit = async (...texts: string[]) => {
     await client.query('begin')
     for (const text of texts) await bus.send(job, text, { transaction: client })

@@ -24,7 +24,7 @@ const ofOneCopy = [
   'storage-mysql/src/libraries/{drizzle,mikro-orm,mysql2,prisma}.ts',
   'storage-mysql/src/transaction/{calls,hooks,mariadb-gate,mysql2-gate,scopes,transactions}.ts',
   'storage-postgres/src/append/write-batch.ts',
-  'storage-postgres/src/transaction/{commit-claims,lent-transaction,marks,tracking/kysely,tracking/sequelize}.ts',
+  'storage-postgres/src/transaction/{lent-transaction,marks,tracking/kysely,tracking/sequelize}.ts',
   'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
   'core/src/api/{declarations/declaration,payloads/changing-defaults,values/original-members}.ts',
