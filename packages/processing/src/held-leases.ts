@@ -1,6 +1,5 @@
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import type { HeldWork } from './held-work.ts'
-import { laneOf } from './run/run-queue.ts'
+import { laneOf, type HeldWork } from './held-work.ts'
 
 /**
  * All rows whose leases one processor holds. Rows are identified by their `HeldWork` objects. The generation number

@@ -1,4 +1,3 @@
-import type { StoredMessage } from '@litebus/core'
 import type { HeldWork } from '../held-work.ts'
 
 /** Consecutive rows of one ordering key, or one row without a key. */
@@ -64,11 +63,6 @@ export interface RunQueue {
   takeBehind(matches: (work: HeldWork) => boolean): HeldWork[]
   /** Removes and returns all queued rows. */
   drain(): HeldWork[]
-}
-
-/** Identifies the ordering key of a message among those of all tenants. */
-export function laneOf({ orderingKey, tenantId = '' }: StoredMessage): string | undefined {
-  return orderingKey === undefined ? undefined : `${tenantId}\0${orderingKey}`
 }
 
 export function createRunQueue(): RunQueue {
