@@ -8,7 +8,7 @@ import type { OrderPlaced } from '../end-to-end/side.ts'
 import { inTransaction } from '../harness/in-transaction.ts'
 import { realMessages, type Meter } from './meter.ts'
 
-export interface Path {
+interface Path {
   /** Fills an empty database. */
   prepare(connection: string): Promise<void>
   product(connection: string, count: Meter['count']): Promise<void>
