@@ -19,5 +19,6 @@ export function upgraded(given: string): string {
 
 /** A program after the steps that a release needs. */
 export function forRelease(commit: string, code: string): string {
-  return { [releases.thirteenth]: forRelease2, [releases.fourteenth]: upgraded }[commit]?.(code) ?? code
+  if (commit === releases.thirteenth) return forRelease2(code)
+  return commit === releases.fourteenth ? upgraded(code) : code
 }

@@ -33,7 +33,7 @@ export async function openBusyWorkflows(kind: DatabaseKind) {
       if (fate === 'hangs')
         await Promise.all([step('bank', hang), step('quick', () => 1), step('post', hang)])
       if (fate === 'recovers') {
-        const charge = ({ attempt }) => {
+        const charge = ({ attempt }: { attempt: number }) => {
           if (attempt < 3) throw new Error(`the <bank> has refused attempt ${attempt}`)
         }
         await step('charge', charge, { backoff: { initialDelayMs: 1 } })

@@ -21,6 +21,6 @@ describe('the version of the server', () => {
     ['5.5.5-10.5.9-MariaDB', 'found version 5.5.5-10.5.9-MariaDB'],
     ['8.0.11-TiDB-v7.5.0', 'found TiDB'],
   ])('may not be %s', (version, cause) => {
-    expect(versionFault(version).problem).toContain(cause)
+    expect(versionFault(version)?.problem).toContain(cause)
   })
 })

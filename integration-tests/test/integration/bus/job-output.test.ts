@@ -132,17 +132,20 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
       const job = await service.send()
       const storage = service.data.open()
       const { inbox } = storage
-      const leased = []
+      const leased: unknown[] = []
       const given = Promise.withResolvers()
-      const lease = async (request) => {
+      const lease: typeof inbox.lease = async (request) => {
         if (leased.length === 1) await given.promise
         const batch = await inbox.lease({ ...request, ...(leased.length === 0 && { leaseMs: 1 }) })
         leased.push(...batch.envelopes)
         return batch
       }
       // The answer that the job has no output arrives only after the run has got its second lease.
-      const read = async (ids) => {
-        const records = (await inbox.jobs.read(ids)).map((record) => ({ ...record, state: 'leased' }))
+      const read: typeof inbox.jobs.read = async (ids) => {
+        const records = (await inbox.jobs.read(ids)).map((record) => ({
+          ...record,
+          state: 'leased' as const,
+        }))
         if (leased.length !== 1) return inbox.jobs.read(ids)
         const other = await eventually(
           async () => {
@@ -152,6 +155,7 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
               leaseMs: 60_000,
               maxAttempts: 9,
             })
+            if (envelopes[0] === undefined) throw new Error('the lease is still held')
             return envelopes[0].lease
           },
           { expectation: 'the first lease to expire' },

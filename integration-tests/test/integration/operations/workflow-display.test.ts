@@ -105,14 +105,14 @@ describe.each(storageKinds)('in %s', (kind) => {
     await using bus = await operatedBus(kind, { handlers: [flaky], encryption, worker })
     const { id } = await bus.send(order, 'a')
     const shown = async (options = {}) =>
-      (await createOperations({ ...bus.options, ...options }).message('inbox', id)).steps[0]
+      (await createOperations({ ...bus.options, ...options }).message('inbox', id))?.steps?.[0]
     await bus.runUntilIdle()
-    expect((await shown()).error).toBe(errors[0])
+    expect((await shown())?.error).toBe(errors[0])
     await bus.advance(hour)
 
     const step = await shown()
-    expect(step.state).toBe('finished')
-    expect(step.attempts.map(({ error }) => error)).toEqual([0, 1, 2].map((at) => errors[at]))
+    expect(step?.state).toBe('finished')
+    expect(step?.attempts?.map(({ error }) => error)).toEqual([0, 1, 2].map((at) => errors[at]))
     expect(JSON.stringify(await shown({ hideErrorTexts: true }))).not.toContain('secret')
     expect(JSON.stringify(await bus.storage.inbox.steps.read(id))).not.toContain('secret')
   })

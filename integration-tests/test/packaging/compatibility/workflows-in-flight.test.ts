@@ -13,7 +13,7 @@ const program = await readFile(
 
 test.each(
   releasesFrom('thirteenth').flatMap((release) =>
-    ['postgres', 'mysql'].map((storage) => ({ ...release, storage })),
+    (['postgres', 'mysql'] as const).map((storage) => ({ ...release, storage })),
   ),
 )(
   'on $storage, the jobs that the $name release has left in each kind of wait continue, and repeat no step',
