@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { readKafkaAddress } from '../src/kafka-address.ts'
-import { inOptions, masked, withoutSecrets } from '../src/said.ts'
+import { inOptions, masked, withoutSecrets } from '../src/masking.ts'
 import { readSettings, secretsOf, userOf } from '../src/settings.ts'
 import { litebus } from './run-litebus.ts'
 
