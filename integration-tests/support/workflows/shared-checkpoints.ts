@@ -1,15 +1,16 @@
 import { jest } from '@jest/globals'
 import pg from 'pg'
 
-/** Counts the statements in which this process sends the checkpoints of several workflows to PostgreSQL. */
+/**
+ * Counts how often this process has PostgreSQL parse the statement that stores the checkpoints of several workflows. It watches
+ * the protocol, since a spy on the client's `query` would turn packets off.
+ */
 export function countSharedCheckpoints(): Disposable & { readonly count: () => number } {
-  const query = jest.spyOn(pg.Client.prototype, 'query')
+  const parse = jest.spyOn(pg.Connection.prototype, 'parse')
   return {
-    count: () =>
-      query.mock.calls.filter(([one]) => /inbox_checkpoints\W+\$1/u.test(JSON.stringify(one, ['text'])))
-        .length,
+    count: () => parse.mock.calls.filter(([{ text }]) => /inbox_checkpoints\W+\$1/u.test(text)).length,
     [Symbol.dispose]: () => {
-      query.mockRestore()
+      parse.mockRestore()
     },
   }
 }
