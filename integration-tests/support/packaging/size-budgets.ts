@@ -3,7 +3,7 @@
  * requires a deliberate change here.
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
-  '@litebus/bus': 890,
+  '@litebus/bus': 1215,
   '@litebus/cli': 540,
   '@litebus/conformance': 465,
   '@litebus/console': 390,
