@@ -42,7 +42,7 @@ await describeMysql('logins', (server) => {
     const version = await eventually(() => storage.schema.version(), {
       expectation: 'a login with the new password',
     })
-    expect(version).toEqual({ installed: 0, expected: 3 })
+    expect(version).toEqual({ installed: 0, expected: 4 })
   })
 
   it.each([
@@ -87,7 +87,7 @@ await describeMysql('logins', (server) => {
 
   it('work with ssl-mode=PREFERRED whether or not the server has TLS', async () => {
     await using storage = mysqlStorage({ connection: `${database.url}?ssl-mode=PREFERRED` })
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 3 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 4 })
   })
 
   it('give up on a server that does not answer, and close their sockets', async () => {

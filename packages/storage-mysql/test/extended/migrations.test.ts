@@ -49,7 +49,7 @@ await describeMysql('a migration', (server) => {
     const statements = storage.schema.installationSql().split(';\n')
     // The last of these creates a table, and is not recorded.
     await queryMysql(database.url, statements.slice(0, 6).join(';'))
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 3 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 4 })
 
     await using shops = new AsyncDisposableStack()
     const all = [1, 2, 3].map(() => shops.use(mysqlShop({ connection: database.url })))
@@ -59,7 +59,7 @@ await describeMysql('a migration', (server) => {
     expect(await storage.schema.sql()).toBe('')
     // Every step can be repeated.
     await queryMysql(database.url, storage.schema.installationSql())
-    expect(await storage.schema.version()).toEqual({ installed: 3, expected: 3 })
+    expect(await storage.schema.version()).toEqual({ installed: 4, expected: 4 })
   })
 
   it('runs each step once if several instances migrate together', async () => {
