@@ -43,7 +43,7 @@ await describeMysql('the CLI with a URL', (server) => {
     )
     isDown = false
 
-    expect(await cli('migrate')).toMatchObject({ code: 0, out: expect.stringContaining('version 3 already') })
+    expect(await cli('migrate')).toMatchObject({ code: 0, out: expect.stringContaining('version 4 already') })
     for (const [command, shown] of Object.entries({
       status: 'inbox',
       groups: 'default',
