@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { readKafkaAddress } from '../src/kafka-address.ts'
-import { masked, withoutSecrets } from '../src/masking.ts'
+import { inOptions, masked, withoutSecrets } from '../src/said.ts'
 import { readSettings, secretsOf, userOf } from '../src/settings.ts'
 import { litebus } from './run-litebus.ts'
 
@@ -79,6 +79,10 @@ it('knows secrets in every kind of address, and takes out whole words only', () 
   expect(secrets).toEqual(['s', 's', 'p%40ss', 'p@ss', 'abc='])
   expect(withoutSecrets('this is s, and ann has p@ss', secrets)).toBe('this is ***, and ann has ***')
   expect(masked('found postgres://ann:a@b@db/x')).toBe('found postgres://***@db/x')
+})
+
+it('names options as they are typed', () => {
+  expect(inOptions('raise maxRedrives')).toBe('raise --max-redrives')
 })
 
 it.each([

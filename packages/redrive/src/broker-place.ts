@@ -48,7 +48,7 @@ export function brokerPlace(options: BrokerPlaceOptions): DeadLetterPlace {
       }
       if (transport.system === 'rabbitmq' && !resolved.keepsReturned) {
         throw new InvalidOperationError(
-          `expected confirmation that ${source} keeps requeued messages, found a RabbitMQ queue, which may drop them after 20 deliveries: make it a classic queue or set its x-delivery-limit to -1, and confirm that with keepsReturned (--keeps-returned in the CLI)`,
+          `expected confirmation that ${source} keeps requeued messages, found a RabbitMQ queue, which may drop them after 20 deliveries: make it a classic queue or set its x-delivery-limit to -1, and confirm that with keepsReturned`,
         )
       }
       return openBroker(resolved, { name, limit, onlyLooks })

@@ -67,8 +67,6 @@ interface GroupParts extends StageParts {
   readonly moveBatch: ReturnType<typeof familyMover>
 }
 
-const withoutStages = 'resume with `stages: []` (--no-stages in the CLI)'
-
 const pollMs = 500
 
 /** Codes of dead letters that were not removed, but do not hold up their key: they are gone, or were published. */
@@ -235,13 +233,13 @@ async function* redriveGroup(
     if (!hasWaiting()) break
     if (pending.length > waiting && !open.seesReturns) {
       return report(
-        `there are more dead letters than the limit, so messages that fail again cannot be detected: raise the limit to their number or, once the first message was handled, ${withoutStages}`,
+        'there are more dead letters than the limit, so messages that fail again cannot be detected: raise the limit to their number or, once the first message was handled, resume with `stages: []`',
       )
     }
     // All dead letters of a group have one target. A `watchMs` of 0 gives no consumer the time to take a message.
     const destination = pending[0] === undefined ? undefined : open.targetOf(pending[0], target)
     if (pace.watchMs > 0 && destination !== undefined && (await open.lacksConsumer?.(destination)) === true)
-      return report(`${destination} has no consumer: start its service, or ${withoutStages}`)
+      return report(`${destination} has no consumer: start its service, or resume with \`stages: []\``)
     if (waiting > 0) {
       return report(
         `${String(waiting)} of ${String(moved.length)} were not handled within ${String(pace.watchMs)} ms: check that their service is running`,

@@ -117,7 +117,7 @@ export async function selectLetters(
     if (redrives >= maxRedrives)
       return [
         'redrivenOften',
-        `it was redriven ${redrives === 1 ? 'once' : `${String(redrives)} times`} before: fix the cause, then raise maxRedrives (--max-redrives in the CLI)`,
+        `it was redriven ${redrives === 1 ? 'once' : `${String(redrives)} times`} before: fix the cause, then raise maxRedrives`,
       ]
     const ofParent = refusals?.get(letter.messageId)
     return ofParent === undefined ? undefined : ['parent', ofParent]

@@ -1,6 +1,6 @@
 import { silentLogger, type Logger } from '@litebus/core'
 import type { TopologyResource } from '@litebus/core/adapter'
-import { masked, withoutSecrets } from '../masking.ts'
+import { masked, withoutSecrets } from '../said.ts'
 import { json, plain, type Terminal } from '../terminal.ts'
 
 /** The outcome of one check. */

@@ -51,7 +51,7 @@ export function createCluster(options: ResolvedOptions, base: string): Cluster {
   const missing = (partition: string): Error =>
     notInstalledError(
       `expected schema "${schemaOfPartition(base, partition)}", found none`,
-      'migrate first, with `litebus migrate` or `schema.migrate()` of the storage, or start the bus',
+      'migrate first, with `schema.migrate()` of the storage, or start the bus',
     )
   const open: Cluster['open'] = async (partition) => {
     const relocations = (await read()).get(partition)

@@ -43,7 +43,7 @@ export function versionError(
   if (version === 0)
     return notInstalledError(
       `${found} none`,
-      'migrate first, with `litebus migrate` or `schema.migrate()` of the storage, or start the bus',
+      'migrate first, with `schema.migrate()` of the storage, or start the bus',
     )
   if (oldest > expected)
     return new StoreUnavailableError(`${found} the newer ${String(oldest)}: update this package`)

@@ -1,4 +1,18 @@
-/* Removes secrets from what the CLI prints. */
+/* Adapts library messages for the terminal, and removes secrets from them. */
+
+/** Maps API names in library messages to their CLI equivalents. */
+const names: Readonly<Record<string, string>> = {
+  'with keepsReturned': 'with --keeps-returned',
+  '`stages: []`': '--no-stages',
+  'raise the limit': 'raise --limit',
+  maxRedrives: '--max-redrives',
+  '`schema.migrate()` of the storage': '`litebus migrate`',
+}
+
+/** Replaces API names in a library message with the matching CLI options and commands. */
+export function inOptions(text: string): string {
+  return Object.entries(names).reduce((said, [name, option]) => said.replaceAll(name, option), text)
+}
 
 /**
  * Masks passwords, since a misplaced argument may be a connection string. The `user:password` placeholder of usage
